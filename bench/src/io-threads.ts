@@ -1,5 +1,5 @@
 // `node bench/src/io-threads.ts CHECKOUT|kafka [--pairs N] [--rows name,…] [--connections N]
-// [--pinned]`: compressed produce on all cores, beside another checkout of Samsa
+// [--directories N] [--pinned]`: produce on all cores, beside another checkout of Samsa
 // in which `npm ci` has run, or Apache Kafka.
 import { readFileSync } from 'node:fs'
 import { resolve } from 'node:path'
@@ -19,6 +19,8 @@ const rows = {
   'zstd-16k': { codec: 'zstd', size: 1024, perBatch: 15, times: 18_000 },
   'zstd-1m': { codec: 'zstd', size: 1024, perBatch: 1000, times: 600 },
   'gzip-single': { codec: 'gzip', size: 100, perBatch: 1, times: 30_000 },
+  plain: { size: 1024, perBatch: 127, times: 3600 },
+  'plain-16k': { size: 1024, perBatch: 15, times: 18_000 },
   single: { size: 100, perBatch: 1, times: 30_000 },
 } as const
 
@@ -28,6 +30,7 @@ const { values, positionals } = parseArgs({
     pairs: { type: 'string', default: '8' },
     rows: { type: 'string', default: Object.keys(rows).join() },
     connections: { type: 'string', default: '1' },
+    directories: { type: 'string', default: '1' },
     pinned: { type: 'boolean', default: false },
   },
 })
@@ -45,12 +48,12 @@ const mainThreadSeconds = ({ node: { pid } }: Session): number =>
 const generator = await buildGenerator()
 const options = { quick: true, pinned: values.pinned }
 const settings = { 'log.segment.delete.delay.ms': '0' }
-const samsa = { settings }
+const node = { settings, logDirs: Number(values.directories) }
 await using other =
   peer === 'kafka'
-    ? await Session.open('kafka', generator, options, { settings })
-    : await Session.open('samsa', generator, options, { ...samsa, checkout: resolve(peer) })
-await using ours = await Session.open('samsa', generator, options, samsa)
+    ? await Session.open('kafka', generator, options, node)
+    : await Session.open('samsa', generator, options, { ...node, checkout: resolve(peer) })
+await using ours = await Session.open('samsa', generator, options, node)
 let turns = 0
 console.log('| measure | this build to the other | 95 % interval |\n|---|---|---|')
 for (const [name, row] of Object.entries(rows)) {

@@ -5,7 +5,7 @@ import type { DirectoryQueue } from '../queue/queue-api.ts'
 import type { Segment } from './segment.ts'
 import type { SegmentedLog } from './segmented-log.ts'
 
-/** A look-up reads the headers behind an index entry, and those behind the next one. */
+/** A look-up reads the headers behind an index entry, and those behind the next two. */
 const WINDOW_BYTES = 16 * 1024
 /** With the default interval the index has 8 bytes for each 4 KiB. */
 const LOG_BYTES_PER_INDEX_BYTE = 512
@@ -94,7 +94,9 @@ function isWarm(segment: Segment, offset: number): boolean {
 function windowsOf({ offsetIndex }: Segment, offset: number): number[] {
   const floor = offsetIndex.floor(offset)?.position ?? 0
   const next = offsetIndex.positionAfter(floor)
-  return next === undefined ? [floor] : [floor, next]
+  // A look-up may also read the header behind the batch that it has found.
+  const after = next === undefined ? undefined : offsetIndex.positionAfter(next)
+  return [floor, next, after].filter((position) => position !== undefined)
 }
 
 /** `done` comes in a later turn. */

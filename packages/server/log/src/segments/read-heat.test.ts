@@ -48,3 +48,12 @@ test('a long stall makes all earlier writes of the node cold, and no later ones'
   second.wrote(100, 100)
   assert.deepEqual([second.isHot(0), second.isHot(100)], [false, true])
 })
+
+test('after a long read the device counts as being read, until many reads were quick', () => {
+  const heat = new ReadHeat({ total: 0 })
+  heat.readCold(50)
+  for (let read = 0; read < 31; read++) heat.readCold(2)
+  assert.equal(heat.isLoading, true)
+  heat.readCold(2)
+  assert.equal(heat.isLoading, false)
+})

@@ -15,6 +15,8 @@ const STALLED_READ_MS = 4
 const EVICTED_READ_MS = 20
 /** Reads in a thread that must be fast one after another before reads are synchronous again. */
 const FAST_READS = { first: 8, most: 1024 }
+/** More than one read-ahead of the system serves. */
+const READS_IN_DOUBT = 32
 
 /**
  * Guesses which bytes of a segment are in the page cache, where the system does not report it.
@@ -30,6 +32,8 @@ export class ReadHeat {
   #newerPosition = 0
   #newerTotal = -Infinity
   #fastReads = 0
+  /** Counts down the reads after one that has waited long. */
+  #readsInDoubt = 0
   #neededReads = FAST_READS.first
 
   constructor(written: WrittenBytes) {
@@ -54,7 +58,16 @@ export class ReadHeat {
     )
   }
 
+  /**
+   * Whether the device is being read. The system then also reports pages as cached that its
+   * read-ahead has only asked for.
+   */
+  get isLoading(): boolean {
+    return this.#readsInDoubt > 0
+  }
+
   readNow(durationMs: number): void {
+    this.#noteWait(durationMs)
     if (durationMs < STALLED_READ_MS) return
     if (this.#fastReads >= this.#neededReads)
       this.#neededReads = Math.min(FAST_READS.most, 2 * this.#neededReads)
@@ -64,7 +77,13 @@ export class ReadHeat {
   }
 
   readCold(durationMs: number): void {
+    this.#noteWait(durationMs)
     this.#fastReads = durationMs < CACHED_READ_MS ? this.#fastReads + 1 : 0
+  }
+
+  #noteWait(durationMs: number): void {
+    this.#readsInDoubt =
+      durationMs >= EVICTED_READ_MS ? READS_IN_DOUBT : Math.max(0, this.#readsInDoubt - 1)
   }
 
   #isWithin(markTotal: number, bytes: number): boolean {

@@ -30,7 +30,9 @@ export class SegmentSlice implements RecordsSlice {
   }
 
   get hot(): boolean {
-    return this.isCached ?? this.#segment.isWarm(this.#position, this.sizeBytes)
+    const segment = this.#segment
+    const isCached = segment.heat.isLoading ? undefined : this.isCached
+    return isCached ?? segment.isWarm(this.#position, this.sizeBytes)
   }
 
   /** Undefined if the slice is small, or the system does not report it. */

@@ -242,6 +242,7 @@ export class Segment {
     const isHot = this.heat.isHot(position)
     const left = this.sizeBytes - position
     if (left <= 0 || (isHot && left < TAIL_BYTES)) return true
+    if (this.heat.isLoading) return false
     return this.file.isCached(position, Math.min(length, left)) ?? isHot
   }
 

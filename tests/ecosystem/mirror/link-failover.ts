@@ -42,6 +42,7 @@ export const linkFailover: Suite = {
     await old.write('refunds', 'stranded')
     for (const topic of TOPICS) await standby.write(topic, 'new')
     const { id } = await standby.registry.register('orders-value', { schema: '"int"' })
+    log.check('it has no id that the old site may have given out', id > 1000, String(id))
     await standby.samsa(
       'link export old',
       0,

@@ -1,8 +1,11 @@
+import { skipSchemaIds } from '@samsa/backup'
+import type { Admin } from '@samsa/client'
 import type { LinkLoss, LinkSecrets, LinkSettings } from '@samsa/config'
 import { cutoverLosses, isTakenOver, readPositions, selectMirrors, splitLosses } from '@samsa/link'
 import type { Links, LinkView, MirrorView } from '@samsa/link'
 import type { World } from '@samsa/ports'
-import { counted, listed, sumOf } from '@samsa/stdx'
+import { counted, listed, messageOf, sumOf } from '@samsa/stdx'
+import { SCHEMAS_TOPIC } from '@samsa/stdx/inventory'
 import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
@@ -204,8 +207,20 @@ export async function failover(
     )
     for (const mirror of mirrorsAmong(view, names)) await terminal.out(abortedLine(mirror))
     await terminal.out(rangesText(positions, mirrorsAmong(view, names), true))
+    if (view.settings.copiesSchemas === true && names.length > 0) await skipIds(terminal, admin)
     await links.settle(view)
   })
+}
+
+/** Records are copied sooner than schemas, so a mirror can have an id that the registry lacks. */
+async function skipIds(terminal: Terminal, { cluster }: Admin): Promise<void> {
+  try {
+    await skipSchemaIds(cluster, SCHEMAS_TOPIC)
+  } catch (error) {
+    terminal.err(
+      `The registry may give the source's newest ids to other schemas, since ${SCHEMAS_TOPIC} could not be written: ${messageOf(error)}\n`,
+    )
+  }
 }
 
 /** Waits until the new mirrors have begun. */

@@ -1,5 +1,5 @@
-// The registry of a backup may have given out more ids after the run. Records and running clients
-// can still have them, and would be decoded with the wrong schema if those ids were used again.
+// A registry may have given out more ids after it was last saved or copied. Records and running
+// clients can still have them, and would be decoded with the wrong schema if they were used again.
 import { Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
 import type { Record } from '@samsa/protocol'
@@ -17,17 +17,19 @@ export function isSkip(record: Record): boolean {
 
 /**
  * Makes the registry continue well above the `saved` ids of each context, unless it is beyond them
- * already. Samsa's registry reads the highest used id from a NOOP record; others ignore that.
+ * already. Without `saved` they are the ids that it has now. Samsa's registry reads the highest used
+ * id from a NOOP record; others ignore that.
  */
 export async function skipSchemaIds(
   cluster: Cluster,
   topic: string,
-  saved: readonly Record[],
+  saved?: readonly Record[],
 ): Promise<void> {
   const own = await readLastRecords(readCommitted(cluster, { topic, partition: 0 }), /^/)
   const present = highestIds(own.values())
+  const known = saved === undefined ? new Map([['.', 0], ...present]) : highestIds(saved)
   await using producer = new Producer(cluster, { allowAutoCreateTopics: false })
-  for (const [context, id] of highestIds(saved)) {
+  for (const [context, id] of known) {
     const maxId = id + SKIPPED_IDS
     if ((present.get(context) ?? 0) > id || maxId >= MAX_ID) continue
     const key = JSON.stringify({ keytype: 'NOOP', context, restored: true, magic: 0 })

@@ -2,6 +2,7 @@
 import { critical, note, warning } from '@samsa/health'
 import type { Finding } from '@samsa/health'
 import { counted, listed } from '@samsa/stdx'
+import { findState } from '@samsa/stdx/inventory'
 import type { LinkView, MirrorView } from './links.ts'
 
 /** Empty if the link copies all that it should. */
@@ -49,13 +50,15 @@ export function isDiverged({ partitions }: MirrorView): boolean {
 
 function problemsOfMirror({ topic, state: ofMirror, partitions }: MirrorView): string[] {
   if (ofMirror !== 'mirroring' && ofMirror !== 'promoting') return []
+  // Queues of delayed records and repartition topics delete what they have passed on.
+  const isTrimmed = findState('Topic', topic)?.isTrimmed === true
   const problems = partitions.flatMap((partition) => {
     if (partition === undefined) return 'No leader reports on it.'
     const { state, problem, missedOffsets } = partition
     if (state === 'diverged')
       return `${problem ?? 'It differs from the source.'} samsa link failover --accept diverged keeps the mirror; samsa link rebuild copies the source again.`
     const missed = `The source deleted ${counted(missedOffsets, 'offset')} before they were copied.`
-    return problem ?? (missedOffsets > 0 ? missed : [])
+    return problem ?? (missedOffsets > 0 && !isTrimmed ? missed : [])
   })
   return problems.map((problem) => `${topic}: ${problem}`)
 }

@@ -46,7 +46,7 @@ export class RunningLink {
   #schemas: SchemaCopier | undefined
   #groups: readonly string[] = []
   #offsetsCopiedAtMs: number | undefined
-  #full = { dueMs: 0, stored: '', findings: new Findings() }
+  #full = { dueMs: 0, tookMs: 0, stored: '', findings: new Findings() }
   #isClosed = false
 
   constructor(world: World, link: string, secrets: LinkSecrets | string, target: Admin) {
@@ -123,7 +123,7 @@ export class RunningLink {
   }
 
   async #awaitReversal(basis: Basis, findings: Findings): Promise<void> {
-    this.#full = { dueMs: 0, stored: '', findings: new Findings() }
+    this.#full = { dueMs: 0, tookMs: 0, stored: '', findings: new Findings() }
     await findings.attempt('The permissions are not checked', () =>
       checkReadable(roundOf(basis, findings)),
     )
@@ -195,9 +195,11 @@ export class RunningLink {
       .catch((error: unknown) =>
         findings.note(`The promoted topics are not checked at the source: ${messageOf(error)}`),
       )
-    const pauseMs = Math.max(FULL_ROUND_MS, (clock.monotonicMs() - startedMs) / FULL_ROUND_SHARE)
+    // One slow round may only have waited for a service that was starting.
+    const tookMs = clock.monotonicMs() - startedMs
+    const pauseMs = Math.max(FULL_ROUND_MS, Math.min(tookMs, this.#full.tookMs) / FULL_ROUND_SHARE)
     const dueMs = startedMs + (findings.failures.size > 0 ? FULL_ROUND_MS : pauseMs)
-    this.#full = { dueMs, stored: outlineOf(basis), findings }
+    this.#full = { dueMs, tookMs, stored: outlineOf(basis), findings }
   }
 
   async #copySchemas(round: Round): Promise<void> {

@@ -10,6 +10,7 @@ import { knownBugs } from './sim/known-bugs.ts'
 const SCENARIO_FILES = {
   cluster: 'tests/simulation/cluster.sim.ts',
   interleaved: 'tests/simulation/interleaved.sim.ts',
+  ledger: 'tests/simulation/ledger.sim.ts',
   tiered: 'tests/simulation/tiered.sim.ts',
   fencing: 'packages/server/broker/scenarios/fencing.sim.ts',
   groups: 'packages/server/broker/scenarios/groups.sim.ts',

@@ -9,7 +9,7 @@ export interface PlantedFault {
   readonly code: string
   readonly broken: string
   /** The scenario that must catch it; `cluster` if absent. */
-  readonly scenario?: 'groups' | 'transactions' | 'interleaved' | 'tiered' | 'fencing'
+  readonly scenario?: 'groups' | 'transactions' | 'interleaved' | 'tiered' | 'fencing' | 'ledger'
   /** A seed that has caught it. The search begins there. */
   readonly seed: number
 }

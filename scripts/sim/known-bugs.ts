@@ -2,6 +2,7 @@ import { locate, plant } from '../mutate/plant.ts'
 import { coordinatorFaults } from './coordinator-faults.ts'
 import type { PlantedFault } from './coordinator-faults.ts'
 import { fencingFaults } from './fencing-faults.ts'
+import { ledgerFaults } from './ledger-faults.ts'
 import { tieredFaults } from './tiered-faults.ts'
 
 /** A bug that Apache Kafka had, as a change of Samsa's code. */
@@ -140,6 +141,7 @@ export const knownBugs: Readonly<Record<string, PlantedFault>> = {
   ...kafkaBugs,
   ...coordinatorFaults,
   ...fencingFaults,
+  ...ledgerFaults,
   ...tieredFaults,
 }
 

@@ -7,7 +7,7 @@ import { connectOf } from './access.ts'
 import type { Access } from './access.ts'
 import type { Difference } from './journal.ts'
 import type { Ledger } from './ledger.ts'
-import { CONNECTORS, OUTPUTS } from './names.ts'
+import { CONNECTORS } from './names.ts'
 import { parseExport, parseFailover, parsePromotion, parseRestore } from './reports.ts'
 
 export interface Outcome {
@@ -54,6 +54,7 @@ export class Operator {
   #primary: Site | undefined
   /** The standby, or after a cutover the old site. */
   #other: Site | undefined
+  #isOtherFenced = false
   #links = 0
   #backups = 0
 
@@ -98,10 +99,11 @@ export class Operator {
     const old = present(this.#other, 'a cutover has left an old site')
     const forward = this.#link
     this.#links++
-    const connect = connectOf(this.#world, old.access)
-    await this.#eventually(async () => {
-      for (const name of await connect.names()) await connect.delete(name)
-    })
+    if (this.#isOtherFenced) {
+      await this.#changeConnectors(old, 'stop')
+      await old.kill()
+      await old.start({ isFenced: false })
+    }
     const flags = flagsOf({
       as: this.#link,
       'source-config': old.clientFile,
@@ -109,12 +111,11 @@ export class Operator {
       registry: primary.access.registry,
       'source-registry': old.access.registry,
       'source-registry-config': old.clientFile,
+      'source-connect': old.access.connect,
+      'source-connect-config': old.clientFile,
     })
-    const reverse = ['link', 'reverse', forward, ...flags, '--source-connect=', '--accept-loss']
+    const reverse = ['link', 'reverse', forward, ...flags, '--accept-loss']
     await this.#samsa(primary, reverse, { orElse: /There is no link/ })
-    await old.kill()
-    await old.start({ isFenced: false })
-    await this.#samsa(old, ['link', 'update', this.#link, ...following(primary, old)])
     await this.#rehearse(primary, old)
   }
 
@@ -126,7 +127,7 @@ export class Operator {
     const promote = ['link', 'promote', this.#link, '--ignore-consumers', '--accept-loss']
     const output = await this.#samsa(standby, promote)
     await this.#ledger.moved(standby.access, parsePromotion(output))
-    await this.#endDelays(old)
+    this.#isOtherFenced = false
     await this.#changeConnectors(standby, 'resume')
     await this.#continueAt(standby)
   }
@@ -142,7 +143,7 @@ export class Operator {
     await this.#ledger.moved(standby.access, parseFailover(output, offsets))
     await this.#changeConnectors(standby, 'resume')
     await Promise.all([this.#continueAt(standby), old.start({ isFenced: true })])
-    await this.#endDelays(old)
+    this.#isOtherFenced = true
     const words = ['link', 'export', this.#link, '--source-config', old.clientFile]
     this.#ledger.exported(parseExport(await this.#samsa(standby, words)))
   }
@@ -183,10 +184,6 @@ export class Operator {
     ;[this.#primary, this.#other] = [site, this.#primary]
     this.#ledger.start(site.access)
     await this.#ledger.progress()
-  }
-
-  async #endDelays(old: Site): Promise<void> {
-    await this.#samsa(old, ['delays', 'disable', OUTPUTS.reminders], { orElse: /is not on/ })
   }
 
   async #changeConnectors({ access }: Site, verb: 'stop' | 'resume'): Promise<void> {

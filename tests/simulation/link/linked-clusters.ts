@@ -40,24 +40,10 @@ export class LinkedClusters {
   ) {
     const ids = { source: [1, 2, 3].slice(0, size), target: [4, 5, 6].slice(0, size) }
     const sideOf = (id: number): Side => (id < 4 ? 'source' : 'target')
-    const [replicas, minIsr] = [String(size), size === 1 ? '1' : '2']
     const all = [...ids.source, ...ids.target]
     this.ids = ids
     this.nodes = simNodes(seed, Object.fromEntries(all.map((id) => [id, 'broker,controller'])), {
-      config: {
-        'default.replication.factor': replicas,
-        'min.insync.replicas': minIsr,
-        'offsets.topic.replication.factor': replicas,
-        'offsets.topic.num.partitions': '1',
-        'transaction.state.log.replication.factor': replicas,
-        'transaction.state.log.num.partitions': '1',
-        'transaction.state.log.min.isr': minIsr,
-        'share.coordinator.state.topic.replication.factor': replicas,
-        'share.coordinator.state.topic.num.partitions': '1',
-        'share.coordinator.state.topic.min.isr': minIsr,
-        'auto.create.topics.enable': 'false',
-        ...config,
-      },
+      config: { ...replicatedConfig(size), ...config },
       configOf: (id) => ({
         'controller.quorum.voters': ids[sideOf(id)].map((n) => `${n}@node${n}:9093`).join(),
         ...configOf?.(sideOf(id)),
@@ -131,6 +117,24 @@ export class LinkedClusters {
     })
     this.#services.set(nodeId, machine)
     machine.start()
+  }
+}
+
+/** For a cluster of so many nodes. */
+export function replicatedConfig(size: 1 | 3): Record<string, string> {
+  const [replicas, minIsr] = [String(size), size === 1 ? '1' : '2']
+  return {
+    'default.replication.factor': replicas,
+    'min.insync.replicas': minIsr,
+    'offsets.topic.replication.factor': replicas,
+    'offsets.topic.num.partitions': '1',
+    'transaction.state.log.replication.factor': replicas,
+    'transaction.state.log.num.partitions': '1',
+    'transaction.state.log.min.isr': minIsr,
+    'share.coordinator.state.topic.replication.factor': replicas,
+    'share.coordinator.state.topic.num.partitions': '1',
+    'share.coordinator.state.topic.min.isr': minIsr,
+    'auto.create.topics.enable': 'false',
   }
 }
 

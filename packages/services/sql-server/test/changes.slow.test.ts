@@ -208,7 +208,7 @@ test('a server that has missed a swap cannot commit in a later generation', asyn
     '_samsa-sql-default_commands',
     clients,
     createLogging().logger('sql'),
-    () => {},
+    { changed() {}, outdated() {} },
   )
   await sql.run(`PAUSE ${id}; ${sums('MAX')}`)
   await commands.catchUp()

@@ -3,6 +3,7 @@ import { parseSync } from 'oxc-parser'
 import type { Source } from '../tidy/sources.ts'
 import { adapterRules } from './adapter-rules.ts'
 import { connectRules } from './connect-rules.ts'
+import { coordinatorRules } from './coordinator-rules.ts'
 import { libraryRules } from './library-rules.ts'
 import { safetyRules } from './safety-rules.ts'
 import { serviceRules } from './service-rules.ts'
@@ -13,9 +14,15 @@ import type { Rule } from './rules.ts'
 
 /** All rules of the package with this name. */
 export function rulesOf(name: string): Rule[] {
-  return [coreRules, libraryRules, connectRules, serviceRules, adapterRules, safetyRules].flatMap(
-    (table) => table[name] ?? [],
-  )
+  return [
+    coreRules,
+    coordinatorRules,
+    libraryRules,
+    connectRules,
+    serviceRules,
+    adapterRules,
+    safetyRules,
+  ].flatMap((table) => table[name] ?? [])
 }
 
 /** The items of the lists under "Invariants" in READMEs, each on one line. */

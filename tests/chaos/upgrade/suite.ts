@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import type { Admin } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { buildVersion } from '@samsa/platform/setup'
+import { errors } from '@samsa/protocol'
 import { GuideShell } from '../../harness/guide.ts'
 import { kafkaOf, nodeSettings } from '../../harness/ledger/access.ts'
 import { Ledger } from '../../harness/ledger/ledger.ts'
@@ -21,6 +22,15 @@ const TIERED = 'archive'
 const UNRECORDED = /copy of remote\.failed was not recorded/
 /** What a node logs at the level ERROR about the connector and the query that must stop. */
 const EXPECTED_ERROR = /doomed/i
+/**
+ * A job cannot be acknowledged once its partition has another leader, and is delivered again. The
+ * ledger allows a repeat of exactly those jobs.
+ */
+const LOST_ACKNOWLEDGEMENTS = new Set(
+  [errors.UNKNOWN_TOPIC_OR_PARTITION, errors.NOT_LEADER_OR_FOLLOWER].map(
+    ({ message }) => `queue: ${message}`,
+  ),
+)
 
 /** The older version forgets the grants of a query when it forwards a request to the controller. */
 const QUERY_TOPICS = {
@@ -69,15 +79,20 @@ export const upgrade: Suite = {
     await ledger.install(machines.access)
     ledger.start(machines.access)
     await doomed.install()
+    // At the first start, Connect fails until three brokers are registered.
+    const earlierErrors = new Set(machines.errors())
     const stage = { log, machines, ledger, doomed }
     if (smoke) await oneNode(stage)
     else await threeNodes(stage, admin)
     log.equal('the differences in the ledger', (await ledger.audit()).slice(0, 20), [])
     log.note(`${ledger.size} entries`)
     if (smoke) return
-    log.equal('the errors of clients', ledger.errors, [])
-    const errors = machines.errors().filter((line) => !EXPECTED_ERROR.test(line))
-    log.equal('the errors of nodes', errors.slice(0, 10), [])
+    const ofClients = ledger.errors.filter((error) => !LOST_ACKNOWLEDGEMENTS.has(error))
+    log.equal('the errors of clients', ofClients, [])
+    const ofNodes = machines
+      .errors()
+      .filter((line) => !earlierErrors.has(line) && !EXPECTED_ERROR.test(line))
+    log.equal('the errors of nodes', ofNodes.slice(0, 10), [])
   },
 }
 

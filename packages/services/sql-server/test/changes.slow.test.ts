@@ -210,6 +210,7 @@ test('a server that has missed a swap cannot commit in a later generation', asyn
     createLogging().logger('sql'),
     { changed() {}, outdated() {} },
   )
+  using _ = { [Symbol.dispose]: () => commands.stop() }
   await sql.run(`PAUSE ${id}; ${sums('MAX')}`)
   await commands.catchUp()
   const guards = await Array.fromAsync(listAssignments(commands.state, id), async (assignment) => {

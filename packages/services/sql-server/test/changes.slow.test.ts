@@ -260,6 +260,21 @@ test('a closed window stays closed when its source gets more partitions', async 
   assert.equal((await results()).length, 2 * KEYS.length)
 })
 
+test('a source can get more partitions before its queries have their first tasks', async () => {
+  await using slow = await startKafka({ config: { 'group.initial.rebalance.delay.ms': '1500' } })
+  await using server = await startServer(slow, {})
+  await server.run(`CREATE STREAM early (k STRING KEY, g STRING) ${on('early')};
+    CREATE TABLE by_k AS SELECT k, COUNT(*) n FROM early GROUP BY k;
+    CREATE TABLE by_g AS SELECT g, COUNT(*) n FROM early GROUP BY g;`)
+  await using client = slow.client()
+  await becomes(async () => (await client.admin().listGroups()).groups.length, 2)
+  ;(await client.admin().createPartitions({ early: { total: 3 } })).all()
+  await slow.produce('early', { key: 'a', value: '{"g":"b"}', partition: hashed('a', 3) })
+  await becomes(() => server.rows('SELECT * FROM by_k;'), [['a', 1]])
+  await becomes(() => server.rows('SELECT * FROM by_g;'), [['b', 1]])
+  for (const id of ['CTAS_BY_K_0', 'CTAS_BY_G_1']) await settles(id, server)
+})
+
 test('a stream gets a join while records arrive, and has each of them once', async () => {
   const id = await create(`CREATE STREAM taps (n INT, card STRING) ${on('taps')};
     CREATE TABLE cards (id STRING PRIMARY KEY, owner STRING) ${on('cards')};

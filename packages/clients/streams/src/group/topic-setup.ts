@@ -3,7 +3,7 @@ import type { Admin, NewTopic, PartitionMetadata, TopicDescription } from '@sams
 import { sleep } from '@samsa/ports'
 
 import { internalTopics } from '../assignment/internal-topics.ts'
-import { inputTopics } from '../assignment/task-layout.ts'
+import { inputTopics, layOut } from '../assignment/task-layout.ts'
 import { StreamsError } from '../errors.ts'
 import type { Application } from '../runtime/application.ts'
 import { sourcesOf } from '../task/source-topics.ts'
@@ -91,6 +91,16 @@ export async function ensureInternalTopics(
     await createInternalTopics(admin, app, missing)
     if (attempt > 0) await sleep(world.clock, RETRY_MS)
   }
+}
+
+/**
+ * The SQL server builds a topology for the partitions that its sources have (ADR 0082). The
+ * internal topics must fit those, even if a source grows before the first assignment.
+ */
+export async function ensurePlannedTopics(admin: Admin, app: Application): Promise<void> {
+  const counts = app.config.given['__source.partitions__'] as Map<string, number> | undefined
+  if (counts !== undefined)
+    await ensureInternalTopics(admin, app, layOut(app.plan, counts).partitions)
 }
 
 /**

@@ -6,6 +6,7 @@ import { StreamsError } from '../errors.ts'
 import { ClassicMembership } from '../group/classic-membership.ts'
 import type { Membership, TaskOwner } from '../group/membership.ts'
 import { StreamsMembership } from '../group/streams-membership.ts'
+import { ensurePlannedTopics } from '../group/topic-setup.ts'
 import { ThreadMeters, threadMetrics } from '../metrics/thread-metrics.ts'
 import { queryTasks } from '../query/partition-query.ts'
 import type { LocalTask } from '../query/partition-query.ts'
@@ -97,8 +98,11 @@ export class StreamThread implements ThreadHandle {
   }
 
   async run(): Promise<void> {
-    const { clients, producer, listener } = this.#context
+    const { app, clients, producer, listener } = this.#context
     try {
+      await clients.persist('create the internal topics', () =>
+        ensurePlannedTopics(clients.admin, app),
+      )
       await producer.initialize()
       this.#isInitialized = true
       startHousekeeping(this.#context, this.tasks)

@@ -63,6 +63,7 @@ export async function planInstance(
     applicationId,
     watermarkDelayedTopics: delayedTopics,
     '__earlier.inputs__': gatheredTopics(plan, applicationId),
+    '__source.partitions__': partitions.counts,
   }
   const runtime: QueryRuntime = {
     functions,

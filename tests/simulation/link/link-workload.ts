@@ -25,6 +25,11 @@ export class SourceLoad {
   readonly #kafka: Kafka
   readonly #world: World
   #next = 0
+  /**
+   * The consumer stays until the producers have ended. A promotion waits for its group, but cannot
+   * see a record that waits for a dead broker.
+   */
+  #isWriting = true
 
   constructor(kafka: Kafka, world: World) {
     this.#kafka = kafka
@@ -32,17 +37,23 @@ export class SourceLoad {
   }
 
   async run(): Promise<void> {
-    await Promise.all([
+    const written = Promise.all([
       this.#repeat(() => this.#transact('a')),
       this.#repeat(() => this.#transact('b')),
       this.#repeat(() => this.#produce()),
-      this.#repeat(() => this.#consume()),
+    ])
+    await Promise.all([
+      written.then(() => (this.#isWriting = false)),
+      this.#repeat(
+        () => this.#consume(),
+        () => this.#isWriting,
+      ),
       this.#repeat(() => this.#deleteRecords()),
     ])
   }
 
-  async #repeat(loop: () => Promise<void>): Promise<void> {
-    while (!this.isStopped) await loop().catch(() => this.#pause(500))
+  async #repeat(loop: () => Promise<void>, goesOn = () => !this.isStopped): Promise<void> {
+    while (goesOn()) await loop().catch(() => this.#pause(500))
   }
 
   async #pause(mostMs: number): Promise<void> {
@@ -76,7 +87,7 @@ export class SourceLoad {
 
   async #consume(): Promise<void> {
     await using consumer = groupConsumer(this.#kafka, GROUP)
-    while (!this.isStopped) {
+    while (this.#isWriting) {
       for (const { topic, partition, offset } of await consumer.poll({ timeoutMs: 300 })) {
         this.committed[partition] = Math.max(offset + 1, this.committed[partition] ?? 0)
         await consumer.commitSync([{ topic, partition, offset: offset + 1 }])

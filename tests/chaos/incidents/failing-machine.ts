@@ -89,8 +89,10 @@ export const fullDisk = incident({
       Promise.allSettled([0, 1].map((partition) => producer.send({ topic: 't', partition, value })))
     await write()
 
-    await run('cp', ['/dev/zero', second])
+    // On a full disk the next checkpoint would take the directory offline before the warning is seen.
+    await mustRun('fallocate', ['--length', '62M', join(second, 'most')])
     await checkDoctorNames(lab, log, /Only .* are free for \S+second\/data of broker 1/)
+    await run('cp', ['/dev/zero', second])
     await write()
     await checkDoctorNames(lab, log, /Broker 1 has taken \S+second\/data offline .*ENOSPC.*/)
     await run('cp', ['/dev/zero', first])

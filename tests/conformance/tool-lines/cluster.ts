@@ -80,11 +80,15 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     })
     await cluster.inSync()
   }
-  /** The third node may have been the leader of the quorum. */
+  /**
+   * If the leader of the quorum is removed, Apache Kafka's brokers can go on forwarding changes of
+   * the voters to it, which fail with NOT_LEADER_OR_FOLLOWER.
+   */
   const leaderIsAnother = (): Promise<void> =>
     eventually('another node leads the quorum', async () => {
-      const { leaderId } = await cluster.admin.describeMetadataQuorum()
-      return leaderId === 1 || leaderId === 2 ? undefined : `the leader is ${leaderId}`
+      if ((await cluster.activeController()) !== third) return undefined
+      await cluster.restart(third)
+      return 'the third node has led it'
     })
   const removeThird = `kafka-metadata-quorum --before remove-controller -i 3 -d ${THIRD_DIRECTORY}`
   const addThird =
@@ -92,6 +96,7 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
   writePlans(cluster)
   cpSync(third.properties, join(first.dir, 'third.properties'))
   return [
+    leaderIsAnother,
     'kafka-topics --create --topic moved --replica-assignment 1:2,2:1',
     'kafka-topics --create --topic copied --replica-assignment 1:2:3',
     'kafka-topics --create --topic third --replica-assignment 3',
@@ -132,7 +137,6 @@ export function clusterLines(cluster: Cluster): TwinStep[] {
     [addThird, sortedVoters],
     `${removeThird} --dry-run`,
     removeThird,
-    leaderIsAnother,
     [removeThird, sortedVoters],
     `${addThird} --dry-run`,
     addThird,

@@ -42,7 +42,7 @@ export const metadataShellLines: readonly TwinStep[] = [
       ['tree /image/configs /image/features', /cleaner[^]*finalized_t/],
       ['tree /image/clientQuotas', /ip\(10/],
       ['tree /image/scram /image/acls /image/delegationToken', /Data/],
-      ['tree /image/topics/byName/{seen,none}', /seen/],
+      ['tree /image/topics/byName/{seen,none}', /^name:/m],
       ['cat /image/topics/byName/seen/? /image /nothing', /Part/],
       ['cat /image/provenance /local/version /local/commitId', /offset \d/],
       ['find /image/producerIds /image/topics/byName/s*/name', /name$/m],

@@ -187,7 +187,7 @@ export class Cluster implements AsyncDisposable {
 
   async #lag(): Promise<string | undefined> {
     const ended = this.nodes.find((node) => !node.running)
-    if (ended) return `node ${ended.id} is not running\n${ended.output().slice(-3000)}`
+    if (ended) return `node ${ended.id} has ended (${ended.ending})\n${ended.output().slice(-3000)}`
     const { nodes } = await this.admin.describeCluster(QUICKLY)
     if (nodes.length < this.brokers.length)
       return `only brokers ${nodes.map(({ id }) => id).join()} are unfenced`

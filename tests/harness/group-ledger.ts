@@ -119,12 +119,16 @@ export class MemberProcess {
   readonly #child: ChildProcessWithoutNullStreams
   readonly #ledger: GroupLedger
   readonly #stderr: string[] = []
+  #lastLine = ''
 
   constructor(ledger: GroupLedger, name: string, command: string, args: readonly string[]) {
     this.name = name
     this.#ledger = ledger
     this.#child = start(command, args)
-    createInterface({ input: this.#child.stdout }).on('line', (line) => ledger.heard(name, line))
+    createInterface({ input: this.#child.stdout }).on('line', (line) => {
+      this.#lastLine = line
+      ledger.heard(name, line)
+    })
     createInterface({ input: this.#child.stderr }).on('line', (line) => this.#stderr.push(line))
   }
 
@@ -144,7 +148,9 @@ export class MemberProcess {
       setTimeout(25_000, undefined, { ref: false }),
     ])
     if (code === undefined) {
-      this.#ledger.problems.push(`${this.name} does not end`)
+      this.#ledger.problems.push(
+        `${this.name} does not end after "${this.#lastLine}"\n${this.output}`,
+      )
       this.#child.kill('SIGKILL')
     } else if (code !== 0)
       this.#ledger.problems.push(`${this.name} has ended with ${code}\n${this.output}`)

@@ -224,6 +224,11 @@ export class BrokerNode {
     )
   }
 
+  /** The exit code or the signal with which the process has ended. */
+  get ending(): number | string | undefined {
+    return this.#child?.exitCode ?? this.#child?.signalCode ?? undefined
+  }
+
   /** Prepares the folder and the properties without starting anything. */
   static async prepare(target: Target, options: NodeOptions = {}): Promise<BrokerNode> {
     const node = await BrokerNode.withoutPeers(target, options)

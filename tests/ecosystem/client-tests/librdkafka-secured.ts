@@ -21,6 +21,8 @@ const TESTS = ['0097', '0135', '0142']
 const settings = {
   ...scramSettings,
   'connections.max.reauth.ms': '10000',
+  // librdkafka can close a connection during this delay, and 0142 then misses the rejection.
+  'connection.failed.authentication.delay.ms': '0',
   'num.partitions': '4',
   'ssl.client.auth': 'required',
   // 0097 expects the alerts of this version.
@@ -93,13 +95,15 @@ async function runTests(target: Target, only: readonly string[] = TESTS): Promis
     ssl.key.location=${dir}/priv.pem
     ssl.key.password=secret`
   // Without a limit, the handshake of a busy machine waits behind Produce requests until the
-  // session has ended.
+  // session has ended. A new bootstrap closes the coordinator's connection, which 0142 takes for a
+  // wrong error if the rejection of its password is still under way.
   const credentials = `bootstrap.servers=${addresses[0]?.[1]}
     security.protocol=sasl_plaintext
     sasl.mechanism=SCRAM-SHA-256
     sasl.username=alice
     sasl.password=secret
-    max.in.flight=5`
+    max.in.flight=5
+    metadata.recovery.strategy=none`
   await cluster.start()
   const env = {
     ...process.env,

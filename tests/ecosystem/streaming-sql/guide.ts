@@ -50,6 +50,8 @@ export const streamingSqlGuide: Suite = {
         `${version} 200 ${version} 401 `,
       )
     }
+    // The prompt expects a query of this stream to stay empty, so its row must be written before.
+    await shell.run('samsa sql --from earliest "SELECT * FROM large_orders EMIT CHANGES LIMIT 1"')
     await shell.run(`python3 ${join(programsDir, 'python/sql_prompt.py')} samsa sql`)
     await shell.run('samsa users create guest --out guest.properties')
     await shell.rejects(

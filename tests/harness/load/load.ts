@@ -12,6 +12,11 @@ import { compareSegments, verifyReplicas } from './replicas.ts'
 const STEADY_INTERVAL_MS = 700
 const BURST_INTERVAL_MS = 10
 const BURST_MS = 400
+/**
+ * librdkafka logs this after OUT_OF_ORDER_SEQUENCE_NUMBER, which Apache Kafka gives to the batches
+ * behind a rejected one. `verify` shows whether it has done harm.
+ */
+const NEW_EPOCH = /ERRSEQ|bumped epoch/
 
 export class Load implements Disposable {
   readonly #cluster: Cluster
@@ -75,11 +80,13 @@ export class Load implements Disposable {
   async roll(target: Target): Promise<void> {
     for (const node of this.#cluster.nodes) {
       const step = `the restart of node ${node.id} as ${target}`
+      const hasKafka = [target, ...this.#cluster.nodes.map((one) => one.target)].includes('kafka')
       await this.burst()
       await this.#cluster.restart(node, target)
       await this.#cluster.electPreferredLeaders()
       await this.progress(step)
-      this.#log.equal(`errors during ${step}`, this.#takeErrors(), [])
+      const errors = this.#takeErrors().filter((error) => !(hasKafka && NEW_EPOCH.test(error)))
+      this.#log.equal(`errors during ${step}`, errors, [])
     }
   }
 

@@ -8,10 +8,15 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.LongDeserializer;
 import org.apache.kafka.common.serialization.Serdes;
@@ -50,26 +55,34 @@ public final class StreamsExam {
         }
     }
 
-    /** Apache's verification assumes that all transactions have ended, so this waits until commits have stopped for a while. */
+    /**
+     * Apache's verification fails if a transaction commits while it compares its position with the end. So this waits until the input is
+     * processed, no transaction is open, and nothing has been written for a while.
+     */
     private static void settle(String bootstrap) throws Exception {
-        Properties config = new Properties();
-        config.put("bootstrap.servers", bootstrap);
-        config.put("isolation.level", "read_committed");
-        config.put("key.deserializer", StringDeserializer.class.getName());
-        config.put("value.deserializer", LongDeserializer.class.getName());
-        try (KafkaConsumer<String, Long> consumer = new KafkaConsumer<>(config)) {
-            List<TopicPartition> partitions = Arrays.stream(SmokeTestDriver.topics())
-                .flatMap(topic -> consumer.partitionsFor(topic).stream().map(each -> new TopicPartition(topic, each.partition()))).toList();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+            List<TopicPartition> partitions = admin.describeTopics(List.of(SmokeTestDriver.topics())).allTopicNames().get().values().stream()
+                .flatMap(topic -> topic.partitions().stream().map(each -> new TopicPartition(topic.name(), each.partition()))).toList();
             Map<TopicPartition, Long> before = Map.of();
             long deadline = System.currentTimeMillis() + 240_000;
             long since = System.currentTimeMillis();
             while (System.currentTimeMillis() - since < 10_000 && System.currentTimeMillis() < deadline) {
-                Map<TopicPartition, Long> now = consumer.endOffsets(partitions);
-                if (!now.equals(before)) since = System.currentTimeMillis();
+                Map<TopicPartition, Long> now = ends(admin, partitions, IsolationLevel.READ_UNCOMMITTED);
+                var committed = admin.listConsumerGroupOffsets("SmokeTest").partitionsToOffsetAndMetadata().get();
+                boolean isProcessed = partitions.stream().filter(each -> each.topic().equals("data"))
+                    .allMatch(each -> committed.get(each) != null && committed.get(each).offset() == now.get(each));
+                if (!isProcessed || !now.equals(before) || !now.equals(ends(admin, partitions, IsolationLevel.READ_COMMITTED)))
+                    since = System.currentTimeMillis();
                 before = now;
                 Thread.sleep(500);
             }
         }
+    }
+
+    private static Map<TopicPartition, Long> ends(Admin admin, List<TopicPartition> partitions, IsolationLevel level) throws Exception {
+        Map<TopicPartition, OffsetSpec> latest = partitions.stream().collect(Collectors.toMap(each -> each, each -> OffsetSpec.latest()));
+        return admin.listOffsets(latest, new ListOffsetsOptions(level)).all().get().entrySet().stream()
+            .collect(Collectors.toMap(Map.Entry::getKey, entry -> entry.getValue().offset()));
     }
 
     private static void count(String bootstrap, String directory) {

@@ -5,6 +5,9 @@ import { DefaultCluster, PARTITIONS, TOPIC } from './incidents/default-cluster.t
 const SLOW_MS = 5000
 /** A failover, a producer's backoff of up to a second, and the pause between two records. */
 const LONGEST_STALL_MS = 3500
+/** If two voters draw the same delay, the election is repeated after up to this long. */
+const SPLIT_VOTE_MS = 2000
+const SPLIT_VOTE = /the last election had no winner/
 
 /**
  * The name server becomes slow or fails, and then the active controller is killed. The failover
@@ -37,12 +40,14 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
   else nameServer.state = fault
   await simulation.run(prng.below(10_000))
   cluster.checkStalls(() => Infinity)
-  cluster.nodes.machine(active).kill()
-  await simulation.run(45_000)
-  cluster.checkStalls(() => LONGEST_STALL_MS)
-
   const count = (pattern: RegExp): number =>
     cluster.lines.filter((line) => pattern.test(line)).length
+  const earlierTies = count(SPLIT_VOTE)
+  cluster.nodes.machine(active).kill()
+  await simulation.run(45_000)
+  const ties = count(SPLIT_VOTE) - earlierTies
+  cluster.checkStalls(() => LONGEST_STALL_MS + (ties > 0 ? SPLIT_VOTE_MS : 0))
+
   assert(count(/a problem with the name .*(name server|took more)/) > 0, 'no log names the fault')
   const failures = count(new RegExp(`node${active}:9093.*ECONNREFUSED`))
   const { length } = cluster.nodes.ids

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { queryObjects } from 'node:v8'
 import { sleep } from '@samsa/ports'
 import { CreateTopicsRequest, CreateTopicsResponse } from '@samsa/protocol'
+import { ServerConnection } from '@samsa/wire'
 import type { BrokerContext } from '../src/handlers/broker-context.ts'
 import { OperatedCluster } from './operated-cluster.ts'
 import { SessionReader } from './session-reader.ts'
@@ -80,6 +82,25 @@ test('a consumer reads only the partitions that change, and waits for fetch.min.
       assert.ok(clock.monotonicMs() - beganMs < 400)
     }
     assert.equal(broker?.topicMeters.all.fetchRequests.count, before + 5)
+  })
+})
+
+test('the session of a client that is gone does not keep its connection', async () => {
+  const cluster = simNodes(1, { 1: 'broker,controller' })
+  await cluster.ready()
+  await cluster.client(async (connect, { clock }) => {
+    await createTopic(connect(1), 'wide', 1)
+    const before = queryObjects(ServerConnection)
+    for (let client = 0; client < 20; client++) {
+      const rpc = connect(1)
+      const reader = new SessionReader(rpc)
+      reader.set('wide', 0)
+      await reader.fetch({})
+      await reader.fetch({ maxWaitMs: 100, minBytes: 1 })
+      rpc.close()
+    }
+    await sleep(clock, 1000)
+    assert.ok(queryObjects(ServerConnection) - before < 5)
   })
 })
 

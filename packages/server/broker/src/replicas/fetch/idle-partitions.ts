@@ -27,7 +27,7 @@ export class IdlePartitions implements SkippingFetches {
   #conditions: readonly unknown[] = []
   #followerId = -1
   #waiter: SessionWaiter | undefined
-  /** Those that woke since the last fetch arrived, before it began to wait. */
+  /** Those that woke since the last fetch arrived, while it did not wait. */
   #woken: [FetchTarget, Partition][] = []
 
   /** `all` returns the targets of the session. */
@@ -95,6 +95,11 @@ export class IdlePartitions implements SkippingFetches {
   whenWoken(waiter: SessionWaiter): void {
     this.#waiter = waiter
     for (const [target, partition] of this.#woken) waiter.adopt(target, partition)
+  }
+
+  /** A waiter holds its connection, and the session of a client that is gone stays until evicted. */
+  forget(waiter: SessionWaiter): void {
+    if (this.#waiter === waiter) this.#waiter = undefined
   }
 
   wake(target: FetchTarget): void {

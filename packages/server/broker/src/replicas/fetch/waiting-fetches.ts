@@ -179,6 +179,7 @@ class WaitingFetch implements PartitionWatcher, SessionWaiter {
   end(): void {
     this.isReady = true
     this.timer?.cancel()
+    this.#wait.idle?.forget(this)
     for (const partition of this.#watched.keys()) partition.unwatch(this)
   }
 

@@ -128,10 +128,11 @@ const exposed: Suite = {
       stdout.matchAll(/ALLOW (.*) from . exposes.*: (.*)\./g),
       ([, acl, names]) => `${acl} ${names}`,
     )
+    log.check('doctor finds ACLs', found.length > 0, stdout)
     log.equal('the ACLs', found.sort(), [
       'User:near Write on Topic:PREFIXED:fleet fleet-configs, fleet-offsets, fleet-status',
       'User:wide Read on Group:LITERAL:* fleet, schema-registry',
-      'User:wide Read on Topic:LITERAL:* fleet-configs, fleet-offsets, fleet-status, _schemas',
+      'User:wide Read on Topic:LITERAL:* _schemas, fleet-configs, fleet-offsets, fleet-status',
     ])
   },
 }

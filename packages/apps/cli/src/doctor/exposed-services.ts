@@ -52,7 +52,7 @@ export async function exposedServices(admin: Admin): Promise<Finding[]> {
     )
     if (exposed.size === 0) return []
     return critical(
-      `The ACL ${aclText(acl)} exposes the state of the platform's services: ${[...exposed].join(', ')}.`,
+      `The ACL ${aclText(acl)} exposes the state of the platform's services: ${[...exposed].sort().join(', ')}.`,
       advice,
     )
   })

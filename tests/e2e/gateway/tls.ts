@@ -60,6 +60,8 @@ export const gatewayTls: Suite = {
       'super.users': 'User:ANONYMOUS',
       'http.security.listener.name': 'SSL',
       'gateway.listener': String(port),
+      // A write without a format asks it for the topic's subject, which the node may not read.
+      'registry.listener': String(await freePort()),
     })
     await node.format()
     await node.start()
@@ -87,9 +89,10 @@ export const gatewayTls: Suite = {
     const write = (name: string): Promise<string> =>
       curl(name, '/topics/news/records', '-d', '{"value":"tea"}')
     const read = (name: string): Promise<string> => curl(name, '/topics/news/events?from=earliest')
-    await eventually('alice can write', async () =>
-      (await write('alice')).includes('offset') ? undefined : node.output().slice(-500),
-    )
+    await eventually('alice can write', async () => {
+      const response = await write('alice')
+      return response.includes('offset') ? undefined : `${response}\n${node.output().slice(-500)}`
+    })
     log.check('alice reads', (await read('alice')).includes('"value":"tea"'))
     for (const response of [await read('bob'), await write('bob')])
       log.check('bob is denied', /403.*CN=bob/.test(response), response)

@@ -1,4 +1,4 @@
-import type { Access } from '@samsa/auth'
+import type { Access, Impersonation } from '@samsa/auth'
 import type { ClusterOptions } from '@samsa/client'
 import type { AdmitAttempt, Authenticate, HttpLimits } from '@samsa/http'
 import type { Logger, Network, Web, World } from '@samsa/ports'
@@ -35,6 +35,8 @@ export interface GatewayOptions {
         readonly web?: Web | undefined
         /** Whether schemas with rules are used, though those are not executed. */
         readonly ignoreRules?: boolean | undefined
+        /** Returns the Authorization header for a client without a password or a token. */
+        readonly vouchFor?: ((user: Impersonation) => string) | undefined
       }
     | undefined
   /**

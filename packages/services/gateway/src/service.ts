@@ -1,3 +1,4 @@
+import type { Impersonation } from '@samsa/auth'
 import { isMaskKey } from '@samsa/masks'
 import type { Web } from '@samsa/ports'
 import { requireHttps } from '@samsa/service-kit'
@@ -9,6 +10,8 @@ import { gatewayKeys, schemaKeys } from './settings.ts'
 interface GatewayHost extends HttpServiceHost, Pick<GatewayOptions, 'login' | 'limitUser'> {
   /** The node's own registry, which is used unless `schema.registry.url` is set. */
   readonly ownRegistryUrl?: string | undefined
+  /** Returns an Authorization header that the node's own registry takes for that user. */
+  readonly vouchFor?: ((user: Impersonation) => string) | undefined
   /** Sends the requests to the registry. */
   readonly web?: Web | undefined
   /** Whether the brokers get passwords only through TLS. Then the registry must, too. */
@@ -26,7 +29,7 @@ export function startGatewayService(host: GatewayHost): HttpService {
 export function readGatewaySettings(
   host: Pick<
     GatewayHost,
-    'settings' | 'logger' | 'ownRegistryUrl' | 'web' | 'mustEncrypt' | 'sharedMasks'
+    'settings' | 'logger' | 'ownRegistryUrl' | 'vouchFor' | 'web' | 'mustEncrypt' | 'sharedMasks'
   >,
 ): Pick<GatewayOptions, 'registry' | 'masks' | 'config'> {
   const { settings, ownRegistryUrl, web, mustEncrypt, sharedMasks = [] } = host
@@ -36,5 +39,6 @@ export function readGatewaySettings(
   const url = schemaRegistryUrl?.join() ?? ownRegistryUrl
   const masks = new Map([...settings.rest(isMaskKey), ...sharedMasks])
   settings.warnOfUnread(host.logger)
-  return { registry: url ? { url, web, ignoreRules } : undefined, masks, config }
+  const vouchFor = url === ownRegistryUrl ? host.vouchFor : undefined
+  return { registry: url ? { url, web, ignoreRules, vouchFor } : undefined, masks, config }
 }

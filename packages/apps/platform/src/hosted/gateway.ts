@@ -1,4 +1,5 @@
 import { startGatewayService } from '@samsa/gateway'
+import { issueVoucher } from '../threads/vouchers.ts'
 import { connectionLimit, userConnectionLimit } from './connection-limit.ts'
 import { consoleMasks } from './console-masks.ts'
 import { httpHost } from './service.ts'
@@ -15,6 +16,8 @@ export function start(context: ServiceContext): HostedService {
     cluster: { ...cluster, world: limited(cluster.world) },
     limitUser: userConnectionLimit(info.httpLimits, logger),
     ownRegistryUrl: info.addresses.registry?.url,
+    vouchFor: (user) =>
+      issueVoucher({ key: info.voucherKey, service: 'registry' }, user, broker.world.clock.nowMs()),
     mustEncrypt: info.forClients.protocol === 'SASL_SSL',
     sharedMasks: info.ownValues.gatewayConsoleMasks ? consoleMasks(info.properties) : new Map(),
   })

@@ -27,11 +27,16 @@ export class Clients {
   readonly cluster: Cluster
   readonly fetches = new SharedFetches(this)
   readonly #options: GatewayOptions
-  readonly #authorization: string | undefined
+  readonly #authorization: () => string | undefined
   #producer: Producer | undefined
   #schemas: Promise<Schemas> | undefined
 
-  constructor(options: GatewayOptions, cluster: ClusterOptions, authorization?: string) {
+  /** `authorization` returns the header of each request to the registry. */
+  constructor(
+    options: GatewayOptions,
+    cluster: ClusterOptions,
+    authorization: () => string | undefined = () => undefined,
+  ) {
     this.#options = options
     this.#authorization = authorization
     this.cluster = new Cluster({ ...cluster, ...CLUSTER_SETTINGS })
@@ -78,7 +83,7 @@ export async function logIn(
     const clients = new Clients(
       options,
       buildClusterOptions(options.limitUser?.(world, user) ?? world, { bootstrapServers, sasl }),
-      authorization,
+      () => authorization,
     )
     try {
       await clients.cluster.refresh([])

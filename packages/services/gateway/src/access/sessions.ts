@@ -136,14 +136,12 @@ export class Sessions {
     { user = 'ANONYMOUS', epoch }: Caller<Permissions>,
     { remoteHost: host }: Connection,
   ): Clients {
-    const { cluster, limitUser } = this.#options
+    const { cluster, limitUser, registry } = this.#options
     if (cluster.impersonation === undefined) return this.own
     const world = limitUser?.(cluster.world, user) ?? cluster.world
-    return new Clients(this.#options, {
-      ...cluster,
-      world,
-      impersonation: JSON.stringify({ principal: `User:${user}`, host, epoch }),
-    })
+    const caller = { principal: `User:${user}`, host, epoch }
+    const connection = { ...cluster, world, impersonation: JSON.stringify(caller) }
+    return new Clients(this.#options, connection, () => registry?.vouchFor?.(caller))
   }
 
   async #checkAgain(known: Known): Promise<void> {

@@ -15,7 +15,7 @@ test("a new subject is noticed, and in an outage the registry's last response co
     after: world.clock.after.bind(world.clock),
   }
   const url = kafka.registryUrl
-  const schemas = new Schemas({ ...world, clock }, { url }, undefined)
+  const schemas = new Schemas({ ...world, clock }, { url }, () => undefined)
   for (const subject of ['late', 'never']) assert.equal(await schemas.encoder(subject), undefined)
   await new SchemaRegistryClient({ url }).register('late', { schema: '"int"' })
   nowMs += 10_000

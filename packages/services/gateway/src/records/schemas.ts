@@ -32,19 +32,19 @@ export class Schemas {
   readonly #deserializer: SchemaDeserializer<unknown>
   readonly #encoders = new Map<string, { encoder: Promise<Encode | undefined>; untilMs: number }>()
 
-  /** The registry gets the client's `authorization`, and applies its ACLs. */
+  /** The registry gets the client's Authorization header, and applies its ACLs. */
   constructor(
     world: World,
     { url, web = world.web, ignoreRules = false }: NonNullable<GatewayOptions['registry']>,
-    authorization: string | undefined,
+    authorizationOf: () => string | undefined,
   ) {
     const own = present(web, 'the world has the Web port')
     const asClient: Web = {
-      request: (request) =>
-        own.request({
-          ...request,
-          headers: { ...request.headers, ...(authorization && { authorization }) },
-        }),
+      request(request) {
+        const authorization = authorizationOf()
+        const headers = { ...request.headers, ...(authorization && { authorization }) }
+        return own.request({ ...request, headers })
+      },
     }
     this.#clock = world.clock
     this.#ignoreRules = ignoreRules

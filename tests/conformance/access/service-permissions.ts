@@ -123,6 +123,17 @@ const exposed: Suite = {
       'shop owner shop.*',
     ])
       await worker.run('access', 'grant', ...grant.split(' '), ...cluster)
+    if (target === 'samsa') {
+      const { stdout: before } = await worker.run('doctor', ...cluster)
+      log.check('services reserve their own state', !before.includes('exposes'), before)
+      const topics = ['_schemas', 'fleet-configs', 'fleet-offsets', 'fleet-status']
+      const names = [
+        ...topics.map((name) => `topic:${name}`),
+        'group:fleet',
+        'group:schema-registry',
+      ]
+      await worker.run('access', 'release', ...names, ...cluster)
+    }
     const { stdout } = await worker.run('doctor', ...cluster)
     const found = Array.from(
       stdout.matchAll(/ALLOW (.*) from . exposes.*: (.*)\./g),

@@ -5,14 +5,14 @@ import { startRegistry } from '@samsa/registry'
 import { simLogging } from '@samsa/sim'
 import { simNodes } from '../../../packages/server/broker/test/sim-nodes.ts'
 
-const bootstrapServers = 'node1:9092'
+const BOOTSTRAP = 'node1:9092'
 
 test('a registry that starts waits as long as its topic has no leader', async () => {
   const nodes = simNodes(1, { 1: 'broker,controller', 2: 'broker' })
   const { simulation } = nodes
   await nodes.ready()
   await nodes.client(async (_connect, world) => {
-    await using kafka = new Kafka({ world, bootstrapServers })
+    await using kafka = new Kafka({ world, bootstrapServers: BOOTSTRAP })
     const [assignments, configs] = [new Map([[0, [2]]]), { 'cleanup.policy': 'compact' }]
     ;(await kafka.admin().createTopics([{ name: '_schemas', assignments, configs }])).all()
   })
@@ -22,7 +22,7 @@ test('a registry that starts waits as long as its topic has no leader', async ()
   let hasStarted = false
   const machine = simulation.node('registry', async (world) => {
     await startRegistry({
-      cluster: { world, bootstrapServers },
+      cluster: { world, bootstrapServers: BOOTSTRAP },
       network: world.network,
       address: { scheme: 'http', host: 'registry', port: 8081 },
       logger: simLogging().logger('registry'),

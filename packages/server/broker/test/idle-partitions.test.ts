@@ -90,7 +90,7 @@ test('the session of a client that is gone does not keep its connection', async 
   await cluster.ready()
   await cluster.client(async (connect, { clock }) => {
     await createTopic(connect(1), 'wide', 1)
-    const before = queryObjects(ServerConnection)
+    const before = queryObjects(ServerConnection, { format: 'count' })
     for (let client = 0; client < 20; client++) {
       const rpc = connect(1)
       const reader = new SessionReader(rpc)
@@ -100,7 +100,7 @@ test('the session of a client that is gone does not keep its connection', async 
       rpc.close()
     }
     await sleep(clock, 1000)
-    assert.ok(queryObjects(ServerConnection) - before < 5)
+    assert.ok(queryObjects(ServerConnection, { format: 'count' }) - before < 5)
   })
 })
 

@@ -4,6 +4,7 @@
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import {
+  copyFileSync,
   createWriteStream,
   existsSync,
   mkdirSync,
@@ -17,8 +18,16 @@ import { parseArgs } from 'node:util'
 import { root, runWithCopy } from './command.ts'
 import { jobs } from './nightly/jobs.ts'
 import type { Job } from './nightly/jobs.ts'
-import { formatReport, isSettled, keepResults, parseReport, summary } from './nightly/report.ts'
+import {
+  formatReport,
+  isSettled,
+  keepResults,
+  parseReport,
+  summary,
+  withResult,
+} from './nightly/report.ts'
 import type { Result } from './nightly/report.ts'
+import { hasSpareCpu, schedule } from './nightly/schedule.ts'
 import { numberOption } from './number-option.ts'
 
 const REPORT = 'tests/NIGHTLY.md'
@@ -53,7 +62,8 @@ else process.exitCode = await runJobs()
 
 async function runJobs(): Promise<number> {
   const [path, names, commit] = [join(root, REPORT), jobs.map(({ name }) => name), testedCommit()]
-  let results = parseReport(existsSync(path) ? readFileSync(path, 'utf8') : '')
+  const read = () => parseReport(existsSync(path) ? readFileSync(path, 'utf8') : '')
+  let results = read()
   const save = (): void => {
     writeFileSync(join(LOGS, 'report'), formatReport(names, results, commit))
     renameSync(join(LOGS, 'report'), path)
@@ -70,26 +80,29 @@ async function runJobs(): Promise<number> {
   // The harness, which the list of suites loads, would exit at once and leave the jobs running.
   for (const signal of ['SIGINT', 'SIGTERM'])
     process.removeAllListeners(signal).on(signal, () => stopped.abort())
-  const waiting = due.values()
-  const work = async (): Promise<void> => {
-    for (const job of waiting) {
-      const result = await runJob(job)
-      if (stopped.signal.aborted) return
-      // The files can change while a job runs.
-      results.set(job.name, {
-        ...result,
-        commit: testedCommit() === commit ? commit : `${commit.replace('+', '')}+`,
-      })
-      save()
-    }
+  const draining = new AbortController()
+  process.on('SIGUSR2', () => draining.abort())
+  const runAndRecord = async (job: Job): Promise<void> => {
+    const result = await runJob(job)
+    if (stopped.signal.aborted) return
+    // The files can change while a job runs.
+    const tested = testedCommit() === commit ? commit : `${commit.replace('+', '')}+`
+    // Another run may have added results.
+    results = withResult(read(), { ...result, commit: tested })
+    save()
   }
   if (values.status) console.log(due.map(({ name }) => name).join('\n'))
-  else await Promise.all(Array.from({ length: numberOption('jobs', values.jobs, 1) }, work))
+  else
+    await schedule(due, runAndRecord, {
+      maxRunning: numberOption('jobs', values.jobs, 1),
+      signal: AbortSignal.any([stopped.signal, draining.signal]),
+      hasRoom: hasSpareCpu,
+    })
   const failed = chosen.filter(({ name }) => results.get(name)?.outcome === 'FAIL')
   console.log(`\n== ${summary(names, results, commit)} See ${REPORT}.`)
   if (failed.length > 0)
     console.log(`== FAILED: ${failed.map(({ name }) => name).join(', ')}; the logs are in ${LOGS}`)
-  return stopped.signal.aborted ? 130 : Number(failed.length > 0)
+  return stopped.signal.aborted || draining.signal.aborted ? 130 : Number(failed.length > 0)
 }
 
 /** The last commit that has changed more than the results, with `+` if files differ from it. */
@@ -113,6 +126,7 @@ async function runJob({ name, args, variables, runs }: Job): Promise<Omit<Result
   for (; done < runs && code === 0 && !stopped.signal.aborted; done++)
     code = await runWithCopy(process.execPath, args, options)
   await once(log.end(), 'close')
+  if (code !== 0) copyFileSync(logPath, logPath.replace(/log$/, `failed-${Date.now()}.log`))
   const reason = CANNOT_RUN.exec(readFileSync(logPath, 'utf8'))?.[1]
   const assignments = Object.entries(variables).map((entry) => entry.join('='))
   const command = `\`${[...assignments, 'node', ...args].join(' ')}\``

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
-import { formatReport, isSettled, keepResults, parseReport, summary } from './report.ts'
+import { formatReport, isSettled, keepResults, parseReport, summary, withResult } from './report.ts'
 import type { Result } from './report.ts'
 
 const result = (
@@ -30,6 +30,11 @@ test('a run continues from its report', () => {
   assert.deepEqual(toRun(read, 'c1'), ['failed', 'edited', 'new'])
   assert.deepEqual(toRun(read, 'c1+'), jobs)
   assert.deepEqual(toRun(read, 'c2'), jobs)
+})
+
+test('a second try does not hide the failure of the first', () => {
+  const noteOf = (job: string) => withResult(results, result(job, 'pass', 'c1')[1]).get(job)?.note
+  assert.deepEqual(['failed', 'suite:a', 'new'].map(noteOf), ['Failed at c1.', '', ''])
 })
 
 test('after a fix, only passes of a clean commit are kept, and the report says why', () => {

@@ -45,6 +45,14 @@ export function isSettled(result: Result | undefined, commit: string): boolean {
   return result.commit === commit || result.keptFor === commit
 }
 
+/** Replaces the job's result. A pass names the failure before it. */
+export function withResult(results: Results, result: Result): Map<string, Result> {
+  const last = results.get(result.job)
+  const hasFailed = last?.outcome === 'FAIL' && result.outcome === 'pass'
+  const note = hasFailed ? `Failed at ${last.commit}. ${result.note}`.trim() : result.note
+  return new Map(results).set(result.job, { ...result, note })
+}
+
 /** After a fix: the results stay valid at `commit`, except those of the jobs that it can affect. */
 export function keepResults(
   results: Results,

@@ -11,7 +11,8 @@ import {
 } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve } from 'node:path'
-import { mustRun, run } from './children.ts'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { mustRun, run, sleep } from './children.ts'
 import type { Outcome } from './children.ts'
 import { givenJars, kafkaVersion, releaseCache } from './release.ts'
 
@@ -21,6 +22,16 @@ export const programsDir = join(testsDir, 'harness/programs')
 export const repositoryDir = resolve(testsDir, '..')
 export const cacheDir = join(testsDir, '.cache')
 mkdirSync(cacheDir, { recursive: true })
+
+/** Waits until no other suite, in any process, fills this path of the cache. */
+export const lockCached = async (path: string): Promise<Disposable> => {
+  const { disk } = createNodeWorld()
+  for (;;) {
+    const lock = disk.lock(`${path}.lock`)
+    if (lock) return { [Symbol.dispose]: () => lock.release() }
+    await sleep(100)
+  }
+}
 
 const olderThan = (file: string, source: string): boolean =>
   !existsSync(file) || statSync(file).mtimeMs < statSync(source).mtimeMs
@@ -36,6 +47,7 @@ const fetched = async (
   version = kafkaVersion(),
 ): Promise<string> => {
   const dir = join(releaseCache(), folder)
+  using _lock = await lockCached(dir)
   if (existsSync(dir) && readdirSync(dir).some((name) => jar.test(name))) return dir
   await debianProgram('javac', 'default-jdk-headless')
   await debianProgram('mvn', 'maven')
@@ -62,6 +74,7 @@ const programs = ['ToolHost', 'interop/Transactions', 'interop/GroupMember', 'in
 export const toolHostClassPath = async (): Promise<string> => {
   const jars = await kafkaJars()
   const classes = join(releaseCache(), 'classes')
+  using _lock = await lockCached(classes)
   const sourceOf = (name: string): string => join(programsDir, `java/${name}.java`)
   if (programs.some((name) => olderThan(join(classes, `${name}.class`), sourceOf(name))))
     await mustRun('javac', ['-cp', `${jars}/*`, '-d', classes, ...programs.map(sourceOf)], {
@@ -82,6 +95,7 @@ const programClassPath = async (
 ): Promise<string> => {
   const jars = await fetched(`${folder}/pom.xml`, `${folder}-libs`, jar)
   const classes = join(releaseCache(), `${folder}-classes`)
+  using _lock = await lockCached(classes)
   const sources = [main, ...more].map((name) => join(programsDir, 'java', folder, `${name}.java`))
   if (sources.some((source) => olderThan(join(classes, `${main}.class`), source)))
     await mustRun('javac', ['-proc:none', '-cp', `${jars}/*`, '-d', classes, ...sources], {
@@ -242,6 +256,7 @@ export const pythonWith = async (
   interpreter = 'python3',
 ): Promise<string> => {
   const venv = join(cacheDir, `${name}-venv`)
+  using _lock = await lockCached(venv)
   const list = join(venv, 'installed.txt')
   if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
     const hasVenv = (await run('sh', ['-c', `${interpreter} -m ensurepip --version`])).code === 0
@@ -306,6 +321,7 @@ export const pydanticPython = (): Promise<string> =>
 /** A folder in which packages such as `name@1.2.3` are installed. The first one gives its name. */
 export const npmProject = async (specifier: string, ...more: string[]): Promise<string> => {
   const prefix = join(cacheDir, `npm-${specifier.replace(/^@/, '').replaceAll(/[@/]/g, '-')}`)
+  using _lock = await lockCached(prefix)
   if (!existsSync(join(prefix, 'package-lock.json')))
     await mustRun('npm', ['install', '--ignore-scripts', '--prefix', prefix, specifier, ...more], {
       timeoutMs: 600_000,
@@ -327,6 +343,7 @@ export const avroValuesClassPath = (main: 'Values' | 'Speed'): Promise<string> =
 
 const goProgram = async (name: string, folder: string): Promise<string> => {
   const program = join(cacheDir, name)
+  using _lock = await lockCached(program)
   const cwd = join(programsDir, folder)
   if (olderThan(program, join(cwd, 'main.go')))
     await mustRun('go', ['build', '-mod=mod', '-o', program, '.'], { cwd, timeoutMs: 600_000 })

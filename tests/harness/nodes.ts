@@ -36,6 +36,14 @@ export const removeNodes = (except?: BrokerNode): void => {
 }
 process.on('exit', () => removeNodes())
 
+let outputFolder: string | undefined
+
+/** From now on, a node that is removed leaves its output in this folder, which is emptied first. */
+export const keepOutputIn = (folder: string): void => {
+  rmSync(folder, { recursive: true, force: true })
+  outputFolder = folder
+}
+
 let peerCount = 0
 
 /** `--nodes 3`: from now on, a node that a suite starts alone is the first of so many. */
@@ -457,6 +465,8 @@ export class BrokerNode {
     for (const stream of [this.#child?.stdout, this.#child?.stderr])
       stream?.removeAllListeners('data')
     temporary.delete(this)
+    if (outputFolder !== undefined && existsSync(this.outputFile))
+      cpSync(this.outputFile, join(outputFolder, `${this.id}-${basename(this.dir)}.out`))
     const keep = process.env['KEEP_NODES']
     // Indexes are large sparse files.
     const filter = (path: string): boolean => !/\.(time)?index$/.test(path)

@@ -6,7 +6,7 @@ import { testsDir } from './artifacts.ts'
 import { killChildren } from './children.ts'
 import { hashOutput } from './differences.ts'
 import { isIsolated, runIsolated } from './isolation.ts'
-import { BrokerNode, removeNodes, takeEndedPeers } from './nodes.ts'
+import { BrokerNode, keepOutputIn, removeNodes, takeEndedPeers } from './nodes.ts'
 import type { Target } from './nodes.ts'
 import { kafkaVersion, releaseCache } from './release.ts'
 import { Transcript } from './suite.ts'
@@ -108,13 +108,14 @@ export const runTarget = async (
         results.set(suite.name, await isolatedResult(target, suite, modes))
         continue
       }
+      keepOutputIn(transcriptFile(target, suite, modes).replace(/json$/, 'nodes'))
       const began = performance.now()
       let own: BrokerNode | undefined
       const log = new Transcript(() => own ?? shared, modes.verbose)
       try {
-        if (suite.ownNode) own = await BrokerNode.prepare(target)
+        if (suite.ownNode) own = await BrokerNode.prepare(target, { cheapJvm: true })
         else if (!shared?.running || shared.peers.some((peer) => !peer.running))
-          shared = await BrokerNode.start(target)
+          shared = await BrokerNode.start(target, { cheapJvm: true })
         const node = own ?? shared
         if (!node) throw new Error('no node')
         await suite.run({

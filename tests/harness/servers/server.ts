@@ -3,7 +3,7 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { cacheDir } from '../artifacts.ts'
+import { cacheDir, lockCached } from '../artifacts.ts'
 import { exited, mustRun, run, start } from '../children.ts'
 import { eventually } from '../eventually.ts'
 
@@ -17,6 +17,7 @@ export async function condaPackage(
   ...more: string[]
 ): Promise<string> {
   const prefix = join(cacheDir, `conda-${name}-${version}`)
+  using _lock = await lockCached(prefix)
   const packages = [`${name}=${version}`, ...more]
   const list = join(prefix, 'installed.txt')
   if (existsSync(list) && readFileSync(list, 'utf8') === packages.join())

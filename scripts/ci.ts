@@ -17,6 +17,7 @@ const REAL_SERVERS = [
   'console-ldap',
   'console-first-visit',
   'old-kafka-2.1',
+  'runtimes',
 ]
 
 /** The short forms of these run with other people's software. */

@@ -1,15 +1,13 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
+import { startStage } from '../../e2e/blocked-loop/stage.ts'
 import { cacheDir, programsDir } from '../../harness/artifacts.ts'
 import { mustRun, run } from '../../harness/children.ts'
 import type { Suite } from '../../harness/suite.ts'
 
 interface Runtime {
   readonly name: string
-  /**
-   * The npm package that carries its binary for this platform (the newest that the registry's age
-   * rule lets through), and where in it.
-   */
+  /** The npm package that carries its binary for this platform, and where in it. */
   readonly package?: string
   readonly binary?: string
   readonly args: readonly string[]
@@ -19,17 +17,17 @@ export const RUNTIMES: readonly Runtime[] = [
   { name: 'node', args: [] },
   {
     name: 'deno',
-    package: '@deno/linux-x64-glibc@2',
+    package: '@deno/linux-x64-glibc@2.9.6',
     binary: 'deno',
     args: ['run', '--allow-all', '--no-lock', '--quiet'],
   },
-  { name: 'bun', package: '@oven/bun-linux-x64@1', binary: 'bin/bun', args: ['run'] },
+  { name: 'bun', package: '@oven/bun-linux-x64@1.4.4', binary: 'bin/bun', args: ['run'] },
 ]
 
 /** The runtime's program, fetched once into the cache. */
 export async function prepareProgram(runtime: Runtime): Promise<string> {
   if (runtime.package === undefined) return process.execPath
-  const folder = join(cacheDir, 'runtimes', runtime.name)
+  const folder = join(cacheDir, 'runtimes', basename(runtime.package))
   const program = join(folder, 'package', runtime.binary ?? '')
   if (existsSync(program)) return program
   mkdirSync(folder, { recursive: true })
@@ -43,28 +41,29 @@ export async function prepareProgram(runtime: Runtime): Promise<string> {
 export const runtimes: Suite = {
   name: 'runtimes',
   title: 'Our client on Node, Deno and Bun: the same program with the same output',
-  async run(context) {
+  ownNode: true,
+  async run({ target, log }) {
+    await using stage = await startStage(target)
+    const sasl = { mechanism: 'SCRAM-SHA-256', username: 'alice', password: 'secret' }
+    const configs = {
+      plaintext: { bootstrapServers: stage.node.bootstrap },
+      tls: { ...stage.secure, sasl },
+    }
+    const script = join(programsDir, 'runtimes/exchange.ts')
     for (const runtime of RUNTIMES) {
       const program = await prepareProgram(runtime)
-      await context.log.step(runtime.name, async () => {
-        const script = join(programsDir, 'runtimes/exchange.ts')
-        const outcome = await run(
-          program,
-          [...runtime.args, script, context.node.bootstrap, `runtimes-${runtime.name}`],
-          {
-            timeoutMs: 120_000,
-          },
-        )
-        context.log.check(
-          `${runtime.name} ends well`,
-          outcome.code === 0,
-          outcome.stderr.slice(-1500),
-        )
-        return outcome.stdout
-      })
+      for (const [security, config] of Object.entries(configs)) {
+        const name = `${runtime.name}-${security}`
+        await log.step(name, async () => {
+          const args = [...runtime.args, script, JSON.stringify(config), name]
+          const outcome = await run(program, args, { timeoutMs: 120_000 })
+          log.check(`${name} ends well`, outcome.code === 0, outcome.stderr.slice(-1500))
+          return outcome.stdout
+        })
+      }
     }
-    const [first, ...others] = context.log.steps
+    const [first, ...others] = log.steps
     for (const { name, output } of others)
-      context.log.equal(`${name} prints what ${first?.name} prints`, output, first?.output)
+      log.equal(`${name} prints what ${first?.name} prints`, output, first?.output)
   },
 }

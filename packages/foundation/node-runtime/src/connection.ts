@@ -137,13 +137,15 @@ export class NodeConnection implements Connection {
 
   /**
    * Without a callback, a write that the kernel takes at once needs no `process.nextTick`. That
-   * matters for small responses.
+   * matters for small responses. TLS completes its writes later, and in Deno 2.9 fails an empty one.
    */
   #writeNow(bytes: Uint8Array, released: Released | undefined): void {
     const socket = this.#socket
-    socket.write(bytes)
-    if (socket.writableLength === 0) return released?.(!socket.writable)
-    socket.write(NO_BYTES, (error) => {
+    if (!this.#isEncrypted) {
+      socket.write(bytes)
+      if (socket.writableLength === 0) return released?.(!socket.writable)
+    }
+    socket.write(this.#isEncrypted ? bytes : NO_BYTES, (error) => {
       released?.(Boolean(error) || socket.destroyed)
       this.#maybeDrained()
     })

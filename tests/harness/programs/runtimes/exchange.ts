@@ -1,9 +1,9 @@
-// What the suite `runtimes` runs on Node, Deno and Bun: `exchange.ts bootstrap topic`. Every codec,
+// What the suite `runtimes` runs on Node, Deno and Bun: `exchange.ts CONFIG topic`. Every codec,
 // a transaction, and all of it read by a group.
 import { Kafka } from '../../../../packages/clients/client/src/index.ts'
 
-const [bootstrapServers = '', topic = ''] = process.argv.slice(2)
-const kafka = new Kafka({ bootstrapServers, clientId: 'runtimes' })
+const [config = '', topic = ''] = process.argv.slice(2)
+const kafka = new Kafka({ ...JSON.parse(config), clientId: 'runtimes' })
 const admin = kafka.admin()
 const created = (await admin.createTopics([{ name: topic, partitions: 2 }])).one(topic)
 console.log('partitions', created.partitions)

@@ -47,3 +47,25 @@ test('a group whose offsets cannot be read yet is not reported with a lag of 0',
     assert.deepEqual([monitor.isLoaded, monitor.group('g')?.lag], [true, 2])
   }
 })
+
+test('one failed fetch of commits is no problem, and a lasting failure is named', async () => {
+  await using kafka = await startKafka({ topics: ['t'] })
+  await kafka.produce('t', ['a', 'b'])
+  const admin = kafka.client().admin()
+  const commit = (offset: number) =>
+    admin.alterConsumerGroupOffsets('g', [{ topic: 't', partition: 0, offset }])
+  await commit(0)
+  const cluster = { world: createNodeWorld(), bootstrapServers: kafka.bootstrapServers }
+  await using monitor = new Monitor({ cluster })
+  await monitor.ready
+
+  await commit(1)
+  kafka.faults.fail('Fetch', { error: 'NOT_LEADER_OR_FOLLOWER', next: 1 })
+  await monitor.refresh()
+  assert.deepEqual([monitor.problem, monitor.group('g')?.lag], [undefined, 1])
+
+  await commit(2)
+  kafka.faults.fail('Fetch', { error: 'NOT_LEADER_OR_FOLLOWER', next: Infinity })
+  await monitor.refresh()
+  assert.match(monitor.problem ?? '', /does not return offset 2 \(.*leader/)
+})

@@ -7,6 +7,7 @@ import {
   FetchResponse,
   RecordBatch,
 } from '@samsa/protocol'
+import { messageOf } from '@samsa/stdx'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
@@ -65,6 +66,8 @@ export class PartitionReader {
   #failures = 0
   /** The error of a round of fetches that also returned records. */
   #failure: unknown
+  /** The retriable error of the last poll. */
+  #obstacle: unknown
 
   constructor(cluster: Cluster, options: PartitionReaderOptions = {}) {
     this.#cluster = cluster
@@ -93,6 +96,7 @@ export class PartitionReader {
       })
     }
     this.#assigned = assigned
+    this.#failure = undefined
   }
 
   /** The next offset to read; undefined for a partition that is not assigned. */
@@ -130,9 +134,11 @@ export class PartitionReader {
       // the failure.
       if (fetched.length === 0) this.#throwFailure()
       this.#failures = 0
+      this.#obstacle = undefined
       return fetched
     } catch (error) {
       if (!mayPass(error)) throw error
+      this.#obstacle = error
       for (const assigned of this.#assigned) this.#cluster.forget(assigned.topic)
       await sleep(
         this.#cluster.world.clock,
@@ -167,10 +173,15 @@ export class PartitionReader {
       yield* fetched
       if (fetched.length > 0) progressMs = clock.monotonicMs()
       else if (clock.monotonicMs() - progressMs >= (patienceMs ?? this.#cluster.apiTimeoutMs))
-        throw new KafkaTimeoutError(
-          `The leader of ${first.topic}-${first.partition} does not return offset ${first.offset}`,
-        )
+        throw this.#timeoutError(first)
     }
+  }
+
+  #timeoutError({ topic, partition, offset }: Assigned): KafkaTimeoutError {
+    const text = `The leader of ${topic}-${partition} does not return offset ${offset}`
+    const cause = this.#obstacle
+    if (cause === undefined) return new KafkaTimeoutError(text)
+    return new KafkaTimeoutError(`${text} (${messageOf(cause)})`, { cause })
   }
 
   #throwFailure(): void {

@@ -3,6 +3,9 @@ import type { Cluster } from '@samsa/client'
 import type { Record } from '@samsa/protocol'
 import type { WatchedPartition } from '../lag/watched-partition.ts'
 
+/** Enough for a new leader or connection, and short enough not to hold up a round. */
+const PATIENCE_MS = 2000
+
 /** Reads what was appended to a topic since the last round. */
 export class TopicTail {
   readonly #reader: PartitionReader
@@ -11,7 +14,7 @@ export class TopicTail {
 
   /** The first round starts `backfill` offsets before the end of each partition. */
   constructor(cluster: Cluster, backfill = Infinity) {
-    this.#reader = new PartitionReader(cluster, { maxWaitMs: 0, maxBytes: 1024 * 1024 })
+    this.#reader = new PartitionReader(cluster, { maxWaitMs: 100, maxBytes: 1024 * 1024 })
     this.#backfill = backfill
   }
 
@@ -31,7 +34,7 @@ export class TopicTail {
         offset: this.#nextOffset(partition),
         endOffset: partition.endOffset,
       }))
-    for await (const fetched of this.#reader.read(ranges, 0)) {
+    for await (const fetched of this.#reader.read(ranges, PATIENCE_MS)) {
       const source = partitions[fetched.partition]
       if (source !== undefined) this.#nextOffsets.set(source, fetched.nextOffset)
       for (const record of fetched.records()) take(record)

@@ -60,7 +60,10 @@ const suites: Step[] = [
 ]
 
 /** The first uses one core for minutes, so the others run beside it. */
-const packages: Step[] = [['packages', node, ['scripts/pack-check.ts', '--short']]]
+const packages: Step[] = [
+  ['packages', node, ['scripts/pack-check.ts', '--short']],
+  ['contents of the image', node, ['scripts/image-project.ts', '.cache/image-project']],
+]
 const smokes: Step[] = [
   ['benchmarks', node, ['scripts/bench-smoke.ts']],
   ['system tests', node, ['scripts/test-system.ts']],

@@ -1,5 +1,5 @@
 // node scripts/image-project.ts FOLDER: a step of the Dockerfile. Writes an npm project with
-// `samsa`, all connectors, all their optional peers and the operator.
+// `samsa`, all connectors, the executors of rules, all their optional peers and the operator.
 import { execFileSync } from 'node:child_process'
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -13,7 +13,9 @@ import { publications } from './pack/publications.ts'
 
 const project = resolve(present(process.argv[2], 'the folder of the project'))
 const tarballs = join(project, 'tarballs')
-const own = publications().filter(({ folder }) => folder === 'samsa' || isConnectPlugin(folder))
+const own = publications().filter(
+  ({ folder }) => /^(samsa|rules-.*)$/.test(folder) || isConnectPlugin(folder),
+)
 const pack = [join(root, 'scripts/pack.ts'), '--out', tarballs, ...own.map(({ folder }) => folder)]
 execFileSync(process.execPath, pack, { stdio: 'inherit' })
 // It is not published, and uses no third-party package that `samsa` lacks.

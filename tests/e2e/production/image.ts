@@ -10,9 +10,9 @@ import { buildImage } from './image-build.ts'
 
 const TARBALL = join(cacheDir, 'image.tar')
 const CLUSTER = 'docker compose -f deploy/compose-cluster/compose.yaml'
-/** Prints the peers of `samsa` that are not installed. */
+/** Prints the peers of `samsa` that are not installed. It has its own build of Koffi. */
 const MISSING_PEERS = `Object.keys(require("./samsa/package.json").peerDependencies)
-  .filter((name) => !fs.existsSync(name)).join()`
+  .filter((name) => name !== "koffi" && !fs.existsSync(name)).join()`
 
 const produce = (value: string, port = 9092): Promise<string> =>
   shell(`echo ${value} | kcat -P -b localhost:${port} -t orders -p 0 -X enable.idempotence=true`)

@@ -40,11 +40,15 @@ TRUNCATE pairs, people;
 SELECT pg_logical_emit_message(true, 'inside', 'content');
 SELECT pg_logical_emit_message(false, 'outside', 'content');
 INSERT INTO outbox VALUES ('00000000-0000-0000-0000-000000000001', 'order', '7', 'created', '{"n": 1, "big": 9007199254740993, "f": 1.0, "no": null, "none": [], "lines": [{"a": "x"}, {"a": "y"}], "o": {"l": [true]}}'), ('00000000-0000-0000-0000-000000000002', 'order', '7', 'deleted', NULL), ('00000000-0000-0000-0000-000000000003', 'user', '8', 'named', '"text"'); UPDATE outbox SET type = 'x'; DELETE FROM outbox;
-CREATE TYPE color AS ENUM ('red'); CREATE TABLE later (id serial PRIMARY KEY, c color, v int); INSERT INTO later VALUES (1, 'red', 1);
+CREATE TYPE color AS ENUM ('red'); CREATE TABLE later (id serial PRIMARY KEY, c color, v int);
+INSERT INTO later VALUES (1, 'red', 1);
 -- wait
-ALTER TABLE later RENAME v TO w; ALTER TABLE later ALTER w TYPE numeric(6,1), ALTER w SET NOT NULL; INSERT INTO later VALUES (2, 'red', 2);
+-- Debezium can read the catalog before the transaction of a row is visible, so DDL commits first.
+ALTER TABLE later RENAME v TO w; ALTER TABLE later ALTER w TYPE numeric(6,1), ALTER w SET NOT NULL;
+INSERT INTO later VALUES (2, 'red', 2);
 -- wait
-ALTER TABLE later RENAME TO renamed; INSERT INTO renamed VALUES (3, 'red', 3);
+ALTER TABLE later RENAME TO renamed;
+INSERT INTO renamed VALUES (3, 'red', 3);
 -- wait
 CREATE TABLE brief (id int PRIMARY KEY, v text NOT NULL DEFAULT 'x'); INSERT INTO brief VALUES (1); DROP TABLE brief;
 INSERT INTO renamed VALUES (4, 'red', 4); ALTER TABLE renamed DROP w;

@@ -47,6 +47,7 @@ export const balance: Suite = {
     )
     await using shell = new GuideShell(log)
     await shell.run(`export SAMSA_BOOTSTRAP_SERVERS=${cluster.node(1).bootstrap}`)
+    await shell.run(readBlocks(PAGE, 'Permissions').join('').replace('ada', 'ANONYMOUS'))
     const scene = { cluster, admin, shell, log }
     await fill(scene)
     using load = await Load.start(cluster, log, nightly ? CLIENTS : ['samsa'])

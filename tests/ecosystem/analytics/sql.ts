@@ -30,8 +30,7 @@ class Session {
       this.#node.bootstrap,
       '-r',
       this.registry.url,
-      '--format',
-      'csv',
+      ...(args.includes('--json') ? [] : ['--format', 'csv']),
       ...args,
     ])
     return [program, rest]

@@ -152,3 +152,5 @@ export type Serving<Names extends keyof HostCalls> = {
     | ReturnType<HostCalls[Name]>
     | Promise<ReturnType<HostCalls[Name]> | Attached<ReturnType<HostCalls[Name]>>>
 }
+
+export const DEFAULT_MEMORY_MIB = 1024

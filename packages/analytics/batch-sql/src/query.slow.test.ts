@@ -316,6 +316,15 @@ describe('queries', { concurrency: 2 }, () => {
     assert.deepEqual([alone, joined], [['1'], usual])
   })
 
+  test('a query has only the threads that fit its memory, and is told how to get more', async () => {
+    const { rows } = await query("select current_setting('threads')", { memoryMiB: 200 })
+    assert.deepEqual(rows, ['1'])
+    await assert.rejects(
+      query('select len(list(range)) from range(10000000)', { memoryMiB: 16 }),
+      /The query has 16 MiB. --memory gives it more.$/,
+    )
+  })
+
   test('a confined query reads no file', async () => {
     const confinement = { diskMiB: 1, maxRows: 1, maxCharacters: 100 }
     await assert.rejects(

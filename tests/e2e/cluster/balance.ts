@@ -17,6 +17,8 @@ const PATIENCE_MS = 300_000
 const AUTHORIZER = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'allow.everyone.if.no.acl.found': 'true',
+  // For the balancer in a broker of Samsa.
+  'authorizer.node.principals': 'User:ANONYMOUS',
 }
 
 interface Scene {

@@ -25,7 +25,7 @@ import { isInUse, takenPort } from '../setup/ports.ts'
 import { hostedResources } from '../setup/service-resources.ts'
 import { NodeServices } from './node-services.ts'
 import { processRegistry } from './process-metrics.ts'
-import { idleKeyWarnings } from './service-plan.ts'
+import { serviceWarnings } from './service-plan.ts'
 import type { PlannedService } from './service-plan.ts'
 import { loadTaskAssignors } from './task-assignors.ts'
 
@@ -76,7 +76,7 @@ interface HttpAddress {
 export async function runNode(setup: NodeSetup): Promise<RunningNode> {
   const { config, logging, plan, newClusterId } = setup
   const http = httpAddress(config, setup.httpPort)
-  for (const warning of idleKeyWarnings(config, plan)) logging.logger('samsa').warn(warning)
+  for (const warning of serviceWarnings(config, plan)) logging.logger('samsa').warn(warning)
   if (setup.hasDemo === true) checkDemo(config, plan)
   const taskAssignors = await loadTaskAssignors(config, logging.logger('samsa'))
 

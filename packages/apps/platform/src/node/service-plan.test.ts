@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { readConfiguration } from '../setup/configuration.ts'
-import { idleKeyWarnings, planServices } from './service-plan.ts'
+import { planServices, serviceWarnings } from './service-plan.ts'
 import type { PlanOptions } from './service-plan.ts'
 
 function describePlan(options: PlanOptions, ...overrides: string[]): string {
@@ -68,8 +68,28 @@ test('the keys of a service that does not run are reported, unless a setting tur
     'balance.tolerance=0.2',
   ])
   assert.ok(config !== undefined)
-  assert.deepEqual(idleKeyWarnings(config, planServices(config, { config: 'file' })), [
+  assert.deepEqual(serviceWarnings(config, planServices(config, { config: 'file' })), [
     'The configuration console.read.only has no effect without console.listener',
     'The configuration balance.tolerance has no effect without balance.enable',
   ])
+})
+
+test('a node that the authorizer cannot tell from a client says that its services will fail', () => {
+  const warningsWith = (...overrides: string[]): string => {
+    const { config } = readConfiguration(undefined, [
+      'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found=true',
+      'inter.broker.listener.name=PLAINTEXT',
+      ...overrides,
+    ])
+    assert.ok(config !== undefined)
+    return serviceWarnings(config, planServices(config, { config: 'file' })).join()
+  }
+  const tls = 'listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT'
+  assert.match(warningsWith('balance.enable=true'), /\(registry, balance\).*samsa secure/)
+  assert.match(warningsWith(tls), /PLAINTEXT does not authenticate/)
+  assert.equal(warningsWith(tls, 'ssl.client.auth=required'), '')
+  assert.equal(warningsWith('authorizer.node.principals=User:ANONYMOUS'), '')
+  assert.equal(warningsWith('super.users=User:ANONYMOUS'), '')
+  assert.equal(warningsWith('registry.listener='), '')
 })

@@ -1,4 +1,5 @@
 import { hostname } from 'node:os'
+import { ANONYMOUS, principalText } from '@samsa/auth'
 import { requiresAuthentication, isOnlyController, serviceListener } from '@samsa/broker'
 import { authorizerConfig, ownKeys } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
@@ -67,8 +68,34 @@ export function serviceKeys({ properties }: BrokerConfig, name: ServiceName | 'b
   )
 }
 
+/** Warnings about services that cannot work, and about their keys that have no effect. */
+export function serviceWarnings(config: BrokerConfig, plan: readonly PlannedService[]): string[] {
+  const warnings = idleKeyWarnings(config, plan)
+  const names = [
+    ...plan.map(({ name }) => name),
+    ...(config.get('balance.enable') ? ['balance'] : []),
+  ]
+  if (names.length > 0 && hasServicePrincipals(config) && isUntrustedByBrokers(config))
+    warnings.push(
+      `The brokers will reject this node's services (${names.join(', ')}): the inter-broker listener ${config.interBrokerListenerName} does not authenticate, so the authorizer cannot tell the node from a client. ` +
+        'Run samsa secure. If everyone who can reach that listener may act as any user, you can set authorizer.node.principals=User:ANONYMOUS on all brokers instead.',
+    )
+  return warnings
+}
+
+/** Whether the node is anonymous to brokers, and that principal does not count as a node's. */
+function isUntrustedByBrokers(config: BrokerConfig): boolean {
+  const { superUsers, nodePrincipals } = authorizerConfig(config)
+  const anonymous = principalText(ANONYMOUS)
+  if (superUsers.has(anonymous) || nodePrincipals.has(anonymous)) return false
+  const listener = config.interBrokerListenerName
+  const protocol = config.listenerSecurityProtocolMap.get(listener)
+  if (protocol !== 'SSL') return protocol === 'PLAINTEXT'
+  return config.listenerGet(listener, 'ssl.client.auth')?.toLowerCase() === 'none'
+}
+
 /** Warnings about the keys of services that the node neither runs nor turns off by a setting. */
-export function idleKeyWarnings(config: BrokerConfig, plan: readonly PlannedService[]): string[] {
+function idleKeyWarnings(config: BrokerConfig, plan: readonly PlannedService[]): string[] {
   return [...SERVICE_NAMES, 'balance' as const].flatMap((name) => {
     const needed = name === 'balance' ? 'balance.enable' : `${name}.listener`
     if (config.properties.has(needed) || plan.some((service) => service.name === name)) return []

@@ -22,7 +22,7 @@ import { hostedSettings } from '../hosted/service.ts'
 import { hostedSql } from '../hosted/sql.ts'
 import { describeSettings } from '../node/node-info.ts'
 import type { NodeSettings } from '../node/node-info.ts'
-import { idleKeyWarnings, planServices } from '../node/service-plan.ts'
+import { planServices, serviceWarnings } from '../node/service-plan.ts'
 import type { PlannedService, PlanOptions } from '../node/service-plan.ts'
 import { loadTaskAssignors } from '../node/task-assignors.ts'
 import type { ServiceName } from '../setup/catalog.ts'
@@ -60,7 +60,7 @@ export async function checkNode(node: CheckedNode, caller: Caller): Promise<Star
     await attempt('node', name, async (logger) => {
       const problem = authorizerProblem(config, isOnlyController(config, hostname()))
       if (problem !== undefined) throw new Error(problem)
-      for (const warning of [...loaded.warnings, ...idleKeyWarnings(config, plan)])
+      for (const warning of [...loaded.warnings, ...serviceWarnings(config, plan)])
         logger.warn(warning)
       await loadTaskAssignors(config, logger)
     }),

@@ -36,8 +36,9 @@ export function explainDifference(given: DataCase, ours: Result): string | undef
   if (kind === 'header-write' && hasDefault && input.includes('null')) return 'null stays null'
   const writesText = kind === 'header-write' || /string/.test(config['spec'] ?? '')
   if (writesText && /"date":"(-\d+|\d{1,7})"/.test(input)) return 'an early date keeps its day'
-  if (/ss\.S{4}/.test(config['format'] ?? config['timestamp.format'] ?? ''))
-    return 'seconds have a decimal fraction'
+  const format = config['format'] ?? config['timestamp.format'] ?? ''
+  const readsLongFraction = format.includes('ss.S') && /:\d\d\.\d{4}/.test(input)
+  if (format.includes('ss.SSSS') || readsLongFraction) return 'seconds have a decimal fraction'
   const printsDate = kind === 'write' && name.includes('String')
   const hasFineDate = /"date":"(-?\d*(?<!000|"0)|-\d{14,})"/.test(input)
   if (printsDate && hasFineDate) return 'a date keeps its milliseconds and era'

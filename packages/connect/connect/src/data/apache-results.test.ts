@@ -29,7 +29,7 @@ test("transforms, predicates and converters give Apache Kafka's results for rand
   assert.deepEqual(differences, {
     'a cast must fit its type': 36,
     'a time must fit its format': 36,
-    'seconds have a decimal fraction': 25,
+    'seconds have a decimal fraction': 24,
     'an early date keeps its day': 15,
     'a header keeps its text': 98,
     'no JSON follows the value': 15,

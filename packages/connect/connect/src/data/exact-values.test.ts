@@ -172,6 +172,7 @@ test('the digits after the seconds are a decimal fraction', async () => {
     assert.deepEqual(await convert(format, text), new Date(ms))
     assert.equal(await convert(format, new Date(ms), { 'target.type': 'string' }), text)
   }
+  assert.deepEqual(await convert('ss.SSS', '00. 43'), new Date(43))
   await assert.rejects(convert('ss.SSSSSS', '00.000042'), /rounding.enabled/)
   assert.deepEqual(
     await convert('ss.SSS', '00.007042', { 'rounding.enabled': 'true' }),

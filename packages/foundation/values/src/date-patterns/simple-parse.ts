@@ -74,11 +74,13 @@ export function parseSimple(
     if (limited && rest.length < part.width) return undefined
     const start =
       'GEaML'.includes(part.letter) && !isNumeric(part) ? 0 : Math.max(0, rest.search(/[^ \t]/))
-    const reading = readField(part, rest.slice(start, limited ? part.width : undefined))
+    // After a space the digits are a padded count of milliseconds.
+    const field = start > 0 ? { ...part, isFraction: false } : part
+    const reading = readField(field, rest.slice(start, limited ? part.width : undefined))
     if (reading === undefined) return undefined
     const [value, length] = reading
     const { letter, width } = part
-    if (part.isFraction) isRounded ||= /[1-9]/.test(rest.slice(start + 3, start + length))
+    if (field.isFraction) isRounded ||= /[1-9]/.test(rest.slice(start + 3, start + length))
     const isTwoDigitYear = 'yY'.includes(letter) && width <= 2 && length === 2 && value >= 0
     if (isTwoDigitYear) shortYear = letter
     fields.set(synonyms[letter] ?? letter, value === zeros[letter] ? 0 : value)

@@ -47,8 +47,7 @@ INSERT INTO later VALUES (1, 'red', 1);
 ALTER TABLE later RENAME v TO w; ALTER TABLE later ALTER w TYPE numeric(6,1), ALTER w SET NOT NULL;
 INSERT INTO later VALUES (2, 'red', 2);
 -- wait
-ALTER TABLE later RENAME TO renamed;
-INSERT INTO renamed VALUES (3, 'red', 3);
+ALTER TABLE later RENAME TO renamed; INSERT INTO renamed VALUES (3, 'red', 3);
 -- wait
 CREATE TABLE brief (id int PRIMARY KEY, v text NOT NULL DEFAULT 'x'); INSERT INTO brief VALUES (1); DROP TABLE brief;
 INSERT INTO renamed VALUES (4, 'red', 4); ALTER TABLE renamed DROP w;

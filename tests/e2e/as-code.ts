@@ -25,6 +25,9 @@ interface Scene {
   readonly write: (name: string, text: string) => void
 }
 
+/** Only Samsa's worker warns of the key `db.password`, which the connector does not have. */
+const NO_CHANGES = /^(bills: 1 warning|The cluster matches .*)\.$/m
+
 export const asCode: Suite = {
   name: 'as-code',
   title: 'samsa resources: the guide, mistakes, owners, kills and runs at once',
@@ -185,7 +188,7 @@ connectors:
     0,
     /create schema money[^]*create schema bills-value[^]*db.password: \[hidden\]/,
   )
-  await expect('samsa resources diff bills.yaml', 0, /^bills: 1 warning\.$/m)
+  await expect('samsa resources diff bills.yaml', 0, NO_CHANGES)
   await shell.run(
     `sed -i 's/cents = 1;/& string currency = 2;/' common/money.proto; sed -i 's/paused/running/' bills.yaml`,
   )
@@ -203,11 +206,7 @@ connectors:
     'the import has no secret and nothing of shop',
     !/sesame|shop-archive/.test(await shell.run('cat copy/all.yaml')),
   )
-  await expect(
-    'BILLS_DB_PASSWORD=sesame samsa resources diff copy/all.yaml',
-    0,
-    /^bills: 1 warning\.$/m,
-  )
+  await expect('BILLS_DB_PASSWORD=sesame samsa resources diff copy/all.yaml', 0, NO_CHANGES)
   await expect(
     'echo owner: bills > bills.yaml; samsa resources apply bills.yaml --delete-data',
     0,

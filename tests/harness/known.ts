@@ -18,6 +18,10 @@ export interface KnownDifference {
   readonly release?: string
 }
 
+const NO_WARNINGS = "Apache's worker does not warn of a key that its connector lacks"
+const keyWarning = (place: string): string =>
+  `! warning connector bills (${place})\n    The key db.password has no effect: the connector has no such key.\n`
+
 const decimalScales: readonly Replacement[] = [
   ['{"scale":0,"value":"BLA="}', '{"scale":2,"value":"AdTA"}'],
   ['"e":{"scale":0,"value":"AA=="}', '"e":{"scale":3,"value":"AA=="}'],
@@ -355,6 +359,22 @@ const known: readonly KnownDifference[] = [
     why: 'ApiVersions 5 is new in Apache Kafka 4.4, and this request lacks its body',
     replacements: [[/^ "errorCode": 35,.*/s, 'closed']],
   },
+  {
+    suites: ['as-code'],
+    step: /apply bills.yaml --max-wait/,
+    why: NO_WARNINGS,
+    replacements: [[/\n(bills: \d+ to \w+)\./, `${keyWarning('bills.yaml:10')}\n$1, 1 warning.`]],
+  },
+  ...Object.entries({ 'bills.yaml': 10, 'copy/all.yaml': 47 }).map(
+    ([file, line]): KnownDifference => ({
+      suites: ['as-code'],
+      step: new RegExp(`diff ${file}$`),
+      why: NO_WARNINGS,
+      replacements: [
+        [`The cluster matches ${file}.`, `${keyWarning(`${file}:${line}`)}\nbills: 1 warning.`],
+      ],
+    }),
+  ),
   {
     suites: ['jdbc-debezium'],
     step: /^defaults$/,

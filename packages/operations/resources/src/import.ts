@@ -1,4 +1,5 @@
 import { Admin, isRetriable, KafkaTimeoutError } from '@samsa/client'
+import { isAccessKey, LINK_PREFIX } from '@samsa/config'
 import type { ConnectClient } from '@samsa/connect-client'
 import type { RoleAcl } from '@samsa/operations'
 import type { Schema } from '@samsa/schema'
@@ -125,8 +126,8 @@ async function existingConfigs(admin: Admin): Promise<ConfigKeyResource[]> {
   return entities.flatMap((entity) =>
     entriesOf(entity)
       .filter(({ name }) => !name.endsWith('.replication.throttled.rate'))
-      // `samsa link` owns these.
-      .filter(({ name }) => !name.startsWith('link.'))
+      // Links, services and the controller own these. A file would set them back at each run.
+      .filter(({ name }) => !name.startsWith(LINK_PREFIX) && !isAccessKey(name))
       .map(({ name: key, value }) => ({
         ...entity,
         key,

@@ -99,6 +99,11 @@ const differences: readonly Difference[] = [
       'expects no other heartbeat between the join and its message, but on a busy machine that takes more than the interval of 50 ms',
   },
   {
+    file: 'consumer/__tests__/instrumentationEvents.spec.js',
+    tests: /emits request timeout events/,
+    reason: 'expects that a request times out after 1 ms, but Samsa can respond sooner',
+  },
+  {
     file: 'consumer/__tests__/errorRecovery.spec.js',
     tests: /crashes due to|bail out/,
     reason: MOCKED,

@@ -239,7 +239,7 @@ export const captureSettings = {
   'snapshot.automatic.max.rows': setting.long({
     default: null,
     valid: valid.atLeast(0),
-    doc: 'A table whose rows change or join the capture without events, as by a new column with a default, gets a snapshot beside the stream. A table with more rows than this only gets a warning, until a signal starts its snapshot. By default there is no limit. With 0 there are only warnings.',
+    doc: 'A table whose rows change or join the capture without events, as by a new column with a default, gets a snapshot beside the stream. A table with more rows than this only gets a warning, until a signal starts its snapshot. By default there is no limit. With 0 there are only warnings. The limit does not apply to a new table whose first inserts may have had no events.',
   }),
   'snapshot.select.statement.overrides': setting.list({
     default: [],

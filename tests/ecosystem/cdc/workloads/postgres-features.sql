@@ -42,6 +42,8 @@ SELECT pg_logical_emit_message(false, 'outside', 'content');
 INSERT INTO outbox VALUES ('00000000-0000-0000-0000-000000000001', 'order', '7', 'created', '{"n": 1, "big": 9007199254740993, "f": 1.0, "no": null, "none": [], "lines": [{"a": "x"}, {"a": "y"}], "o": {"l": [true]}}'), ('00000000-0000-0000-0000-000000000002', 'order', '7', 'deleted', NULL), ('00000000-0000-0000-0000-000000000003', 'user', '8', 'named', '"text"'); UPDATE outbox SET type = 'x'; DELETE FROM outbox;
 CREATE TYPE color AS ENUM ('red'); CREATE TABLE later (id serial PRIMARY KEY, c color, v int);
 INSERT INTO later VALUES (1, 'red', 1);
+-- A new table that is renamed before Samsa's next look at the catalog would get a snapshot.
+SELECT pg_sleep(16);
 -- wait
 -- Debezium can read the catalog before the transaction of a row is visible, so DDL commits first.
 ALTER TABLE later RENAME v TO w; ALTER TABLE later ALTER w TYPE numeric(6,1), ALTER w SET NOT NULL;

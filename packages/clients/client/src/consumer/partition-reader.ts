@@ -96,7 +96,6 @@ export class PartitionReader {
       })
     }
     this.#assigned = assigned
-    this.#failure = undefined
   }
 
   /** The next offset to read; undefined for a partition that is not assigned. */

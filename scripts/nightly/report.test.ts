@@ -47,3 +47,8 @@ test('after a fix, only passes of a clean commit are kept, and the report says w
     /1 have passed \(1 of .*, 1 have failed, 0 .* 4 are still/,
   )
 })
+
+test('a job that one fix has made due is not kept after the next', () => {
+  const first = keepResults(results, 'c2', new Set(['suite:b']), 'a fix')
+  assert.deepEqual(toRun(keepResults(first, 'c3', new Set(), 'only docs'), 'c3'), jobs.slice(1))
+})

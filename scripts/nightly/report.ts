@@ -6,7 +6,7 @@ export interface Result {
   readonly outcome: 'pass' | 'FAIL' | 'cannot run'
   /** At which it ran. It ends in `+` if files were changed, and then never counts. */
   readonly commit: string
-  /** The later commit for which somebody has declared the result valid, or empty. */
+  /** The later commit for which somebody has declared the result valid, `none`, or empty. */
   readonly keptFor: string
   readonly date: string
   readonly minutes: string
@@ -16,6 +16,8 @@ export interface Result {
 
 export type Results = ReadonlyMap<string, Result>
 
+/** A fix can affect the job, so it stays due also after later fixes that cannot. */
+const NOT_KEPT = 'none'
 const COLUMNS = ['job', 'outcome', 'commit', 'keptFor', 'date', 'minutes', 'note'] as const
 const HEAD = '| job | result | commit | kept for | date | minutes | note |'
 const ROW = /^\| (\S+) \| (pass|FAIL|cannot run) \| (\S+) \| (\S*) \| (\S+) \| (\S+) \| (.*) \|$/
@@ -63,8 +65,9 @@ export function keepResults(
   const kept = (result: Result): Result => {
     const isKept =
       result.outcome === 'pass' && !result.commit.endsWith('+') && result.commit !== commit
-    if (affected.has(result.job)) return { ...result, keptFor: '' }
-    if (!isKept || result.keptFor === commit) return result
+    if (!isKept || result.keptFor === NOT_KEPT) return result
+    if (affected.has(result.job)) return { ...result, keptFor: NOT_KEPT }
+    if (result.keptFor === commit) return result
     return { ...result, keptFor: commit, note: `${result.note} ${commit}: ${why}`.trim() }
   }
   return new Map(Array.from(results, ([job, result]) => [job, kept(result)]))

@@ -180,3 +180,37 @@ workload('a callback that never returns does not block close', async ({ kafka })
   await assert.rejects(admin.listTopics({ timeoutMs: 3000 }), /Timed out/)
   await admin.close()
 })
+
+workload(
+  'a token that expires while its provider is down fails no send',
+  async ({ kafka, world }) => {
+    const downUntilMs = world.clock.nowMs() + 15_000
+    let calls = 0
+    const token = (): string => {
+      if (++calls > 1 && world.clock.nowMs() < downUntilMs) throw new Error('the provider is down')
+      return tokenFor(10, world)
+    }
+    // The token then expires for the broker first, as it does on a slow network.
+    const clock = { ...world.clock, nowMs: () => world.clock.nowMs() - 1000 }
+    const producer = kafka({
+      world: { ...world, clock },
+      sasl: { mechanism: 'OAUTHBEARER', token },
+    }).producer()
+    while (world.clock.nowMs() < downUntilMs) {
+      await producer.send({ topic: 't', value: 'v' })
+      await sleep(world.clock, 100)
+    }
+  },
+)
+
+workload(
+  'a token that has already expired at its source is not retried',
+  async ({ kafka, world }) => {
+    const old = tokenFor(1, world)
+    await sleep(world.clock, 2000)
+    await assertAllRejected(
+      kafka({ sasl: { mechanism: 'OAUTHBEARER', token: () => old } }),
+      /invalid_token/,
+    )
+  },
+)

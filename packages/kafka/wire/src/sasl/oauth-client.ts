@@ -1,10 +1,16 @@
 import { decodeJwt, oauthBearerMessage } from '@samsa/auth'
 import type { SaslSettings } from '@samsa/auth'
 import type { World } from '@samsa/ports'
+import { RpcError } from '../rpc-client.ts'
 import type { BuiltInClient } from './client-authentication.ts'
 import { RefreshedValue } from './refreshed-value.ts'
 import type { Lease } from './refreshed-value.ts'
 import type { BearerToken } from './token-retrieval.ts'
+
+interface CachedToken extends BearerToken {
+  /** From when on it is due for replacement. Infinity if it is not reused. */
+  readonly staleAtMs: number
+}
 
 const ERROR_ACKNOWLEDGEMENT = Uint8Array.of(1)
 /** A token that a broker has rejected is replaced, but not more often than this. */
@@ -36,12 +42,16 @@ export function oauthBearerClient(
       return typeof subject === 'string' ? subject : undefined
     },
     async authenticate({ send }) {
-      const { value, extensions } = await tokens.get()
+      const { value, extensions, staleAtMs } = await tokens.get()
       const error = await send(oauthBearerMessage(value, extensions))
       if (error.length === 0) return
       tokens.doubt(MIN_REPLACEMENT_MS)
+      const reason = Buffer.from(error).toString()
+      // It may have expired on its way, or by the broker's clock, so the next token can succeed.
+      if (world.clock.nowMs() >= staleAtMs)
+        throw new RpcError('connect', `it rejects a token that is due for replacement: ${reason}`)
       await send(ERROR_ACKNOWLEDGEMENT)
-      throw new Error(Buffer.from(error).toString())
+      throw new Error(reason)
     },
   }
 }
@@ -50,7 +60,7 @@ function createLease(
   token: BearerToken,
   { clock, random }: World,
   settings: SaslSettings,
-): Lease<BearerToken> {
+): Lease<CachedToken> {
   const nowMs = clock.nowMs()
   const { exp } = decodeJwt(token.value).claims
   const expiresAtMs = Math.min(
@@ -66,5 +76,7 @@ function createLease(
   // As in Kafka, both limits are ignored if the lifetime is too short for them.
   const afterMs =
     earliestMs > latestMs ? usualMs : Math.min(latestMs, Math.max(earliestMs, usualMs))
-  return { value: token, refreshAtMs: nowMs + afterMs, expiresAtMs: nowMs + lifetimeMs }
+  const refreshAtMs = nowMs + afterMs
+  const staleAtMs = lifetimeMs > 0 ? refreshAtMs : Infinity
+  return { value: { ...token, staleAtMs }, refreshAtMs, expiresAtMs: nowMs + lifetimeMs }
 }

@@ -1,4 +1,4 @@
-export { authorizerProblem } from './security/authorization/authorizer-checks.ts'
+export { authorizerProblem, isUntrustedOn } from './security/authorization/authorizer-checks.ts'
 export type { BrokerContext } from './handlers/broker-context.ts'
 export { isOnlyController } from './node/start/node-checks.ts'
 export type { NodeHooks } from './node/node-hooks.ts'

@@ -1,7 +1,11 @@
 import { hostname } from 'node:os'
-import { ANONYMOUS, principalText } from '@samsa/auth'
-import { requiresAuthentication, isOnlyController, serviceListener } from '@samsa/broker'
-import { authorizerConfig, ownKeys } from '@samsa/config'
+import {
+  requiresAuthentication,
+  isOnlyController,
+  isUntrustedOn,
+  serviceListener,
+} from '@samsa/broker'
+import { authorizerConfig, delayedTopicsIn, ownKeys } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { SetupError } from '@samsa/service-kit'
 import type { HostAndPort } from '@samsa/service-kit/settings'
@@ -74,24 +78,18 @@ export function serviceWarnings(config: BrokerConfig, plan: readonly PlannedServ
   const names = [
     ...plan.map(({ name }) => name),
     ...(config.get('balance.enable') ? ['balance'] : []),
+    ...(delayedTopicsIn(config.properties).length > 0 ? ['delays'] : []),
   ]
-  if (names.length > 0 && hasServicePrincipals(config) && isUntrustedByBrokers(config))
+  if (
+    names.length > 0 &&
+    hasServicePrincipals(config) &&
+    isUntrustedOn(config, config.interBrokerListenerName)
+  )
     warnings.push(
       `The brokers will reject this node's services (${names.join(', ')}): the inter-broker listener ${config.interBrokerListenerName} does not authenticate, so the authorizer cannot tell the node from a client. ` +
         'Run samsa secure. If everyone who can reach that listener may act as any user, you can set authorizer.node.principals=User:ANONYMOUS on all brokers instead.',
     )
   return warnings
-}
-
-/** Whether the node is anonymous to brokers, and that principal does not count as a node's. */
-function isUntrustedByBrokers(config: BrokerConfig): boolean {
-  const { superUsers, nodePrincipals } = authorizerConfig(config)
-  const anonymous = principalText(ANONYMOUS)
-  if (superUsers.has(anonymous) || nodePrincipals.has(anonymous)) return false
-  const listener = config.interBrokerListenerName
-  const protocol = config.listenerSecurityProtocolMap.get(listener)
-  if (protocol !== 'SSL') return protocol === 'PLAINTEXT'
-  return config.listenerGet(listener, 'ssl.client.auth')?.toLowerCase() === 'none'
 }
 
 /** Warnings about the keys of services that the node neither runs nor turns off by a setting. */

@@ -22,25 +22,27 @@ export function authorizerProblem(
     if (invalid !== undefined)
       return `${key} contains ${invalid}, which is not a principal. Write User:${invalid}.`
   }
-  const anonymous = principalText(ANONYMOUS)
   // A single controller elects itself. Apache Kafka also starts then, if its broker needs no ACL to
   // register.
-  const electsItself = isOnlyController && allowsIfNoAcl
-  const trustsAnonymous = superUsers.has(anonymous) || nodePrincipals.has(anonymous)
-  if (trustsAnonymous || electsItself) return undefined
+  if (isOnlyController && allowsIfNoAcl) return undefined
   const listener = config.controllerListeners.find(
     ({ listenerName }) => listenerName === config.controllerListenerNames[0],
   )
-  if (listener === undefined || listener.securityProtocol.startsWith('SASL')) return undefined
+  if (listener === undefined || !isUntrustedOn(config, listener.listenerName)) return undefined
   const { listenerName, securityProtocol } = listener
-  if (
-    securityProtocol === 'SSL' &&
-    config.listenerGet(listenerName, 'ssl.client.auth')?.toLowerCase() !== 'none'
-  )
-    return undefined
   return (
     `The controller listener ${listenerName} (${securityProtocol}) does not authenticate, so the authorizer would deny the requests of all nodes. ` +
     'Give it SASL_SSL in listener.security.protocol.map, or SSL with ssl.client.auth=required. ' +
-    `If only the nodes can reach it and all other listeners authenticate, you can add ${anonymous} to super.users instead.`
+    `If only the nodes can reach it and all other listeners authenticate, you can add ${principalText(ANONYMOUS)} to super.users instead.`
   )
+}
+
+/** Whether nodes are anonymous on a listener, and that principal does not count as a node's. */
+export function isUntrustedOn(config: BrokerConfig, listenerName: string): boolean {
+  const { superUsers, nodePrincipals } = authorizerConfig(config)
+  const anonymous = principalText(ANONYMOUS)
+  if (superUsers.has(anonymous) || nodePrincipals.has(anonymous)) return false
+  const protocol = config.listenerSecurityProtocolMap.get(listenerName)
+  if (protocol !== 'SSL') return protocol === 'PLAINTEXT'
+  return config.listenerGet(listenerName, 'ssl.client.auth')?.toLowerCase() === 'none'
 }

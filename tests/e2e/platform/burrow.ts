@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { Kafka } from '@samsa/client'
 import { Prng } from '@samsa/stdx'
+import { MONITOR_TOPIC } from '@samsa/stdx/inventory'
 import { repositoryDir } from '../../harness/artifacts.ts'
 import { sleep, start } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
@@ -193,6 +194,9 @@ function burrowConfig(bootstrap: string, port: number): string {
   })
 }
 
+/** The monitor creates its own topic and writes alerts to it at any moment. */
+const isStable = (text: string): boolean => !text.includes(MONITOR_TOPIC)
+
 /** Without the times at which a side has seen a commit, and with names in order. */
 async function fetchResponse(port: number, path: string) {
   const response = await fetch(`http://127.0.0.1:${port}${path}`)
@@ -200,7 +204,7 @@ async function fetchResponse(port: number, path: string) {
     key === 'observedAt'
       ? 0
       : Array.isArray(value) && typeof value[0] === 'string'
-        ? value.map(String).sort()
+        ? value.map(String).filter(isStable).sort()
         : value
   return { ...JSON.parse(await response.text(), comparable), httpStatus: response.status }
 }
@@ -228,7 +232,10 @@ async function compareMetrics(
   const samplesAt = async (port: number): Promise<Set<string>> => {
     const lines = (await (await fetch(`http://127.0.0.1:${port}/metrics`)).text()).split('\n')
     return new Set(
-      lines.filter((line) => names.test(line) && !line.startsWith('kafka_exporter_build_info')),
+      lines.filter(
+        (line) =>
+          names.test(line) && isStable(line) && !line.startsWith('kafka_exporter_build_info'),
+      ),
     )
   }
   const [own, expected] = [await samplesAt(ours), await samplesAt(theirs)]

@@ -83,6 +83,8 @@ export class Platform implements AsyncDisposable {
     this.#earlierComplaints.push(...this.process.complaints)
     await this.process.start(['start', '--demo', '--override', ...SETTINGS], undefined, {
       ...heapProbe(this.heapDir, this.sampleEveryMs),
+      // Under this light load, V8 still optimizes functions after 20 minutes, in ten threads.
+      HEAP_PROBE_WITHOUT_CODE: '1',
       ...fakeTime(this.#clockFile),
     })
   }

@@ -67,6 +67,13 @@ for (const [fault, message] of [
     assert.equal(await pair.continues('good', 1), 0)
   })
 
+test('the neighbour of a task that throws after its end moves, and repeats nothing', async () => {
+  await using pair = await together('lingers')
+  assert.match(await pair.connect.failure('bad'), /SyntaxError/)
+  assert.equal(await pair.continues('good', 2), 0)
+  assert.equal(new Set(pair.threadsOf('good')).size, 2)
+})
+
 for (const [fault, message] of [
   ['exits', /exit code 3/],
   ['leaks', /has used up its heap of 64 MiB/],

@@ -7,13 +7,15 @@ import { numbered } from './plugins.ts'
 const work = (ms: number): unknown =>
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms)
 
-const FAULTS: Readonly<Record<string, () => unknown>> = {
+const FAULTS: Readonly<Record<string, (stopping: AbortSignal) => unknown>> = {
   none() {},
   busy: () => work(20),
   blocks: () => work(Infinity),
   hangs: () => new Promise(() => {}),
   exits: () => process.exit(3),
-  throws: () => setTimeout(() => JSON.parse('{')),
+  // The failure wakes the poll. A second timer could fire before or after the task has ended.
+  throws: (stopping) => stopping.aborted || setTimeout(() => JSON.parse('{')),
+  lingers: () => setInterval(() => JSON.parse('{'), 20),
   rejects: () => void Promise.reject(new Error('Nobody waits')),
   leaks() {
     for (const kept: unknown[] = []; ;) kept.push(Array.from({ length: 1000 }))
@@ -28,13 +30,13 @@ export const tenant = sourceConnector({
     trigger: setting.string({ doc: '' }),
   },
   exactlyOnce: () => true,
-  async task({ fault, trigger }, { connectorName, offset, sleep, log }) {
+  async task({ fault, trigger }, { connectorName, offset, sleep, log, signal }) {
     let at = Number((await offset({ lane: 'a' }))?.['at'] ?? 0)
     log.info(`${connectorName} runs in thread ${threadId}`)
     return {
       async poll() {
         await sleep(fault === 'busy' ? 1 : 50)
-        if (existsSync(trigger)) await FAULTS[fault]?.()
+        if (existsSync(trigger)) await FAULTS[fault]?.(signal)
         return [numbered(connectorName, ++at)]
       },
     }

@@ -246,11 +246,14 @@ test('a throttle of a topic is compared only if it is declared', async () => {
   assert.deepEqual((await importResources({ cluster }, 'j', 'slow')).topics[0]?.configs, {})
 })
 
-test('an export leaves out the reservations of services', async () => {
-  const configs = [{ name: 'reserved.topic.state', operation: 'SET', value: 'User:a' }] as const
+test('an export leaves out the reservations of services, and removed users', async () => {
+  const configs = [
+    { name: 'reserved.topic.state', operation: 'SET', value: 'User:a' },
+    { name: 'user.removed.bob', operation: 'SET', value: '{"removals":[{"atMs":1}]}' },
+  ] as const
   ;(await admin.incrementalAlterConfigs([{ type: 'BROKER', name: '', configs }])).all()
   const exported = await importResources({ cluster }, 'everything')
-  assert.doesNotMatch(exported.configs.map(({ key }) => key).join(), /reserved/)
+  assert.doesNotMatch(exported.configs.map(({ key }) => key).join(), /reserved|removed/)
 })
 
 test('the config of a broker that has left the cluster is a problem, and can be removed from the declaration', async () => {

@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { Kafka } from '@samsa/client'
 import { until } from '@samsa/waits'
 import { SetupError, startPlatform } from './index.ts'
 
@@ -78,4 +79,31 @@ test('services get their keys, and report wrong ones before their first client',
   await using second = await start({ 'registry.kafkastore.topic': 'other' })
   assert.equal((await fetch(`${second.urls.registry}/config`)).status, 503)
   await until(() => logged.includes('remove registry.kafkastore.topic'))
+})
+
+test('a node warns once of a service that the cluster turns on and the brokers reject', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-platform-'))
+  let logged = ''
+  await using platform = await startPlatform({
+    dataDirectory: folder.path,
+    services: [],
+    config: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': true,
+    },
+    log: (line) => void (logged += JSON.stringify(line)),
+  })
+  await using kafka = new Kafka({ bootstrapServers: platform.bootstrapServers })
+  const warnedOf = (): string[] =>
+    logged.match(/(?<=will reject this node's services \()[^)]*/g) ?? []
+  for (const name of [
+    'delayed.delivery.orders',
+    'delayed.delivery.bills',
+    'link.rule.key.orders',
+  ]) {
+    const configs = [{ name, operation: 'SET', value: 'true' }] as const
+    ;(await kafka.admin().incrementalAlterConfigs([{ type: 'BROKER', name: '', configs }])).all()
+  }
+  await until(() => warnedOf().includes('link'))
+  assert.deepEqual(warnedOf(), ['delays', 'link'])
 })

@@ -17,7 +17,7 @@ import { SERVICES } from '../setup/catalog.ts'
 import type { ServiceName } from '../setup/catalog.ts'
 import { describeNode } from './node-info.ts'
 import type { NodeInfo } from './node-info.ts'
-import { serviceKeys } from './service-plan.ts'
+import { rejectionWarning, serviceKeys } from './service-plan.ts'
 import type { PlannedService } from './service-plan.ts'
 import { ServiceThread } from '../threads/service-thread.ts'
 import type { HostedName } from '../threads/service-thread.ts'
@@ -213,8 +213,16 @@ export class NodeServices {
   /** Every broker takes part in delayed delivery and in links as soon as the cluster has any. */
   #startConfigured(): void {
     const { defaultConfigs, current } = this.#context.node.config
-    if (defaultConfigs.keys().some((key) => key.startsWith(LINK_PREFIX))) this.start('link')
-    if (delayedTopicsIn(current.properties).length > 0) this.start('delays')
+    if (defaultConfigs.keys().some((key) => key.startsWith(LINK_PREFIX))) this.#join('link')
+    if (delayedTopicsIn(current.properties).length > 0) this.#join('delays')
+  }
+
+  /** The warnings at the node's start cannot name these, since the cluster turns them on. */
+  #join(name: 'link' | 'delays'): void {
+    const { config, logging } = this.#context
+    const warning = rejectionWarning(config, [name])
+    if (warning !== undefined && !this.#threads.has(name)) logging.logger('samsa').warn(warning)
+    this.start(name)
   }
 
   #ensureThread(name: HostedName): ServiceThread {

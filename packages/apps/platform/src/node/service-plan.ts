@@ -5,7 +5,7 @@ import {
   isUntrustedOn,
   serviceListener,
 } from '@samsa/broker'
-import { authorizerConfig, delayedTopicsIn, ownKeys } from '@samsa/config'
+import { authorizerConfig, ownKeys } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { SetupError } from '@samsa/service-kit'
 import type { HostAndPort } from '@samsa/service-kit/settings'
@@ -74,22 +74,26 @@ export function serviceKeys({ properties }: BrokerConfig, name: ServiceName | 'b
 
 /** Warnings about services that cannot work, and about their keys that have no effect. */
 export function serviceWarnings(config: BrokerConfig, plan: readonly PlannedService[]): string[] {
-  const warnings = idleKeyWarnings(config, plan)
   const names = [
     ...plan.map(({ name }) => name),
     ...(config.get('balance.enable') ? ['balance'] : []),
-    ...(delayedTopicsIn(config.properties).length > 0 ? ['delays'] : []),
   ]
-  if (
-    names.length > 0 &&
-    hasServicePrincipals(config) &&
-    isUntrustedOn(config, config.interBrokerListenerName)
+  const rejection = rejectionWarning(config, names)
+  return [...idleKeyWarnings(config, plan), ...(rejection === undefined ? [] : [rejection])]
+}
+
+/** Undefined if the brokers accept the principals of these services. */
+export function rejectionWarning(
+  config: BrokerConfig,
+  names: readonly string[],
+): string | undefined {
+  const listener = config.interBrokerListenerName
+  const areRejected = hasServicePrincipals(config) && isUntrustedOn(config, listener)
+  if (names.length === 0 || !areRejected) return undefined
+  return (
+    `The brokers will reject this node's services (${names.join(', ')}): the inter-broker listener ${listener} does not authenticate, so the authorizer cannot tell the node from a client. ` +
+    'Run samsa secure. If everyone who can reach that listener may act as any user, you can set authorizer.node.principals=User:ANONYMOUS on all brokers instead.'
   )
-    warnings.push(
-      `The brokers will reject this node's services (${names.join(', ')}): the inter-broker listener ${config.interBrokerListenerName} does not authenticate, so the authorizer cannot tell the node from a client. ` +
-        'Run samsa secure. If everyone who can reach that listener may act as any user, you can set authorizer.node.principals=User:ANONYMOUS on all brokers instead.',
-    )
-  return warnings
 }
 
 /** Warnings about the keys of services that the node neither runs nor turns off by a setting. */

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { Kafka } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { endsWithin } from '@samsa/ports'
 import { startKafka } from '@samsa/testing'
@@ -7,28 +8,31 @@ import { eventually } from '@samsa/waits'
 import { TopicStateLog } from './topic-state-log.ts'
 import type { TopicStateOptions } from './topic-state-log.ts'
 
+const topic = 'offsets'
+
+const optionsFor = (client: Kafka, errors: string[]): TopicStateOptions => ({
+  kafka: client,
+  openKafka: () => client,
+  openLogs: new Set(),
+  log: {
+    name: '',
+    enabled: () => false,
+    trace() {},
+    debug() {},
+    info() {},
+    warn() {},
+    error: (message) => errors.push(message),
+  },
+  topic: { name: topic, partitions: 2 },
+  mayCreate: true,
+  clientProperties: () => ({}),
+})
+
 test('a worker reads what is committed in every partition, also of a new topic', async (t) => {
   await using kafka = await startKafka()
   await using client = kafka.client()
-  const topic = 'offsets'
   const errors: string[] = []
-  const options: TopicStateOptions = {
-    kafka: client,
-    openKafka: () => client,
-    openLogs: new Set(),
-    log: {
-      name: '',
-      enabled: () => false,
-      trace() {},
-      debug() {},
-      info() {},
-      warn() {},
-      error: (message) => errors.push(message),
-    },
-    topic: { name: topic, partitions: 2 },
-    mayCreate: true,
-    clientProperties: () => ({}),
-  }
+  const options = optionsFor(client, errors)
   await assert.rejects(
     TopicStateLog.open({ ...options, mayCreate: false }, () => {}),
     /Create it with/,
@@ -57,4 +61,23 @@ test('a worker reads what is committed in every partition, also of a new topic',
   await kafka.createTopic(topic)
   await kafka.produce(topic, { key: 'new', value: '{}' })
   await eventually(() => assert.equal(keys.at(-1), 'new'))
+})
+
+test('records that are acknowledged without offsets are no sign of a truncated topic', async (t) => {
+  await using kafka = await startKafka()
+  await using client = kafka.client()
+  // With acks=all the offsets are only missing after the restart of a broker.
+  const producer = () => client.producer({ acks: 0 })
+  const errors: string[] = []
+  let applied = 0
+  const options = {
+    ...optionsFor(client, errors),
+    kafka: { admin: () => client.admin(), producer },
+  }
+  const log = await TopicStateLog.open(options, () => applied++)
+  t.after(() => log.close())
+  for (const total of [3, 6]) {
+    await log.append(Array.from({ length: 3 }, () => ['key', {}]))
+    await eventually(() => assert.deepEqual([applied, errors], [total, []]))
+  }
 })

@@ -27,7 +27,7 @@ const NEW_TOPIC_MS = 30_000
 const STALLED_MS = 90_000
 
 export interface TopicStateOptions {
-  readonly kafka: Kafka
+  readonly kafka: Pick<Kafka, 'admin' | 'producer'>
   readonly openKafka: (properties: Properties) => Kafka
   /** Has each log until it is closed. */
   readonly openLogs: Set<StateLog>
@@ -105,7 +105,7 @@ export class TopicStateLog implements StateLog {
       const runs = await this.#producer.sendBatch(this.topic, this.toRecords(entries))
       return runs.map(({ partition, baseOffset, count }) => ({
         partition,
-        offset: baseOffset + count - 1,
+        offset: baseOffset < 0 ? -1 : baseOffset + count - 1,
       }))
     }
     await this.#log.write(send).catch(rethrow)

@@ -98,11 +98,11 @@ export async function playNews(
   const [bySse, bySocket, ofPartition, ofGuest = []] = await Promise.all(readers)
   const stored = await storedRecords(kafka)
   assert.ok(stored.length > 10 && stored.every(({ value }) => !value.startsWith('aborted')))
-  for (const record of workload.acknowledged)
-    assert.deepEqual(
-      stored.find(({ value }) => value === record.value),
-      record,
-    )
+  for (const record of workload.acknowledged) {
+    const found = stored.find(({ value }) => value === record.value)
+    // A broker that has restarted may only know that the record was written.
+    assert.deepEqual(found, { ...record, ...(record.offset === -1 && { offset: found?.offset }) })
+  }
   assert.equal(
     new Set(stored.map(({ value }) => value)).size,
     stored.length,

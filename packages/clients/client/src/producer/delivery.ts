@@ -87,7 +87,7 @@ export class PendingCallback implements Delivery {
 export interface WrittenRun {
   readonly topic: string
   readonly partition: number
-  /** -1 with acks 0. */
+  /** -1 with acks=0, and if a broker that has restarted only knows that they were written. */
   readonly baseOffset: number
   readonly count: number
 }

@@ -8,6 +8,7 @@ import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
 import { DEBUGGING_REPLICA } from '../replicas/fetch/partition-read.ts'
+import { searchByTime } from '../replicas/partitions/time-search.ts'
 
 const LATEST = -1
 const EARLIEST = -2
@@ -180,7 +181,7 @@ function lookUp(
   request: ListOffsetsRequest,
   apiVersion: number,
   done: (result: Result) => void,
-): true | void {
+): boolean | void {
   const special = POINTS.get(asked.timestamp)
   const isUnsupported = asked.timestamp < 0 && (special === undefined || apiVersion < special.since)
   if (isUnsupported) return done(failed(asked, code.UNSUPPORTED_VERSION))
@@ -231,11 +232,9 @@ function lookUp(
   if (point === 'latestTiered' || point === 'earliestPendingUpload')
     return respond(partition.remote?.offsetFor(point) ?? NO_OFFSET)
   if (point !== undefined && point !== 'maxTimestamp') return respond(log.offsetFor(point))
-  const time = point === undefined ? asked.timestamp : 'latest'
-  if (!partition.isRemote(log, log.logStartOffset))
-    return context.longWork.search(log, time, respond)
-  partition.remote?.search(time, request.timeoutMs, respond)
-  return true
+  const timestampMs = point === undefined ? asked.timestamp : 'latest'
+  const query = { timestampMs, remoteTimeoutMs: request.timeoutMs } as const
+  return searchByTime(context.longWork, partition, log, query, respond)
 }
 
 function reportedEpoch(leaderEpoch: number, apiVersion: number): number {

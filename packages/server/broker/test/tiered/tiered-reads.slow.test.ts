@@ -188,3 +188,22 @@ test('the quotas limit copies and reads', async () => {
     ) > 0,
   )
 })
+
+for (const before of [0, 6])
+  for (const spec of [{ atOrAfterMs: 9000 }, 'maxTimestamp'] as const)
+    test(`a search finds a record that leaves the disk meanwhile: ${JSON.stringify(spec)}, after ${before} older records`, async (t) => {
+      const cluster = await TieredCluster.with([1])
+      const [log, { simulation }] = [cluster.log(), cluster.nodes]
+      await cluster.append(before, { timeOf: () => 1000 })
+      await cluster.timeUntil(() => log.localLogStartOffset >= before - 1)
+      cluster.bucket.state = 'down'
+      await cluster.append(23 - before, { timeOf: (at) => (at === 2 ? 9000 : 2000) })
+      // The disk is slower than the store.
+      const warmUp: typeof log.warmUpSearch = (timestampMs, fromOffset, done) => {
+        cluster.bucket.state = 'up'
+        if (log.localLogStartOffset === 20) done()
+        else simulation.after(50, () => warmUp(timestampMs, fromOffset, done))
+      }
+      t.mock.method(log, 'warmUpSearch', warmUp)
+      assert.deepEqual(await cluster.offsets(spec), [before + 2])
+    })

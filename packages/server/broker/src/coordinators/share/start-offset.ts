@@ -1,7 +1,8 @@
-import type { OffsetAtTime, PartitionLog } from '@samsa/log'
+import type { PartitionLog } from '@samsa/log'
 import { Rejection } from '@samsa/protocol'
 import { parseDurationMs } from '@samsa/stdx'
 import type { Partition } from '../../replicas/partitions/partition.ts'
+import { searchByTime } from '../../replicas/partitions/time-search.ts'
 import type { ShareDependencies } from './share-dependencies.ts'
 
 /**
@@ -20,9 +21,7 @@ export function findStartOffset(
   const durationMs = parseDurationMs(strategy.replace(/^by_duration:/i, ''))
   if (durationMs === undefined || durationMs < 0) return done(endOffset)
   const timestampMs = Math.max(0, world.clock.nowMs() - durationMs)
-  const searched = (found: OffsetAtTime | Rejection | undefined): void =>
-    done(found instanceof Rejection ? found : Math.min(found?.offset ?? endOffset, endOffset))
-  if (partition.isRemote(log, log.logStartOffset))
-    partition.remote?.search(timestampMs, 0, searched)
-  else longWork.search(log, timestampMs, searched)
+  searchByTime(longWork, partition, log, { timestampMs, remoteTimeoutMs: 0 }, (found) =>
+    done(found instanceof Rejection ? found : Math.min(found?.offset ?? endOffset, endOffset)),
+  )
 }

@@ -22,13 +22,15 @@ export async function searchTiers(
   if (timestampMs === 'latest') return searchLatest(current)
   for (let offset = 0; ;) {
     const now = current()
-    const { tier, log } = now
-    offset = Math.max(offset, log.logStartOffset)
+    offset = Math.max(offset, now.log.logStartOffset)
     const piece = remotePieces(now, offset).find(
       ({ segment }) => segment.maxTimestampMs >= timestampMs,
     )
-    if (piece === undefined)
-      return new Promise((resolve) => tier.longWork.search(log, timestampMs, resolve))
+    if (piece === undefined) {
+      const local = await searchLocal(now, timestampMs)
+      if (local === 'moved') continue
+      return local
+    }
     const found = await searchPiece(now, piece, timestampMs, offset)
     if (found !== undefined) return found
     offset = piece.to + 1
@@ -41,11 +43,23 @@ async function searchLatest(current: () => TieredLog): Promise<Found> {
     (most, { segment }) => Math.max(most, segment.maxTimestampMs),
     -1,
   )
-  const local = await new Promise<Found>((resolve) =>
-    now.tier.longWork.search(now.log, 'latest', resolve),
-  )
+  const local = await searchLocal(now, 'latest')
+  if (local === 'moved') return searchLatest(current)
   if (local instanceof Rejection || remoteMs < Math.max(0, local?.timestampMs ?? 0)) return local
   return (await searchTiers(current, remoteMs)) ?? local
+}
+
+/** 'moved' if segments have left the disk while it waited, since it has then skipped them. */
+function searchLocal(
+  { tier, log }: TieredLog,
+  timestampMs: number | 'latest',
+): Promise<Found | 'moved'> {
+  const { localLogStartOffset } = log
+  return new Promise((resolve) =>
+    tier.longWork.search(log, timestampMs, (found) =>
+      resolve(log.localLogStartOffset > localLogStartOffset ? 'moved' : found),
+    ),
+  )
 }
 
 /** The pieces with offsets from `offset` on that the local log lacks. */

@@ -8,7 +8,7 @@ import { eventually } from '@samsa/waits'
 import { TopicStateLog } from './topic-state-log.ts'
 import type { TopicStateOptions } from './topic-state-log.ts'
 
-const topic = 'offsets'
+const TOPIC = 'offsets'
 
 const optionsFor = (client: Kafka, errors: string[]): TopicStateOptions => ({
   kafka: client,
@@ -23,7 +23,7 @@ const optionsFor = (client: Kafka, errors: string[]): TopicStateOptions => ({
     warn() {},
     error: (message) => errors.push(message),
   },
-  topic: { name: topic, partitions: 2 },
+  topic: { name: TOPIC, partitions: 2 },
   mayCreate: true,
   clientProperties: () => ({}),
 })
@@ -46,8 +46,8 @@ test('a worker reads what is committed in every partition, also of a new topic',
   const crashed = client.producer({ transactionalId: 'crashed' })
   await crashed.initTransactions()
   crashed.beginTransaction()
-  await crashed.send({ topic, partition: 1, key: 'aborted', value: '{}' })
-  await kafka.produce(topic, [
+  await crashed.send({ topic: TOPIC, partition: 1, key: 'aborted', value: '{}' })
+  await kafka.produce(TOPIC, [
     { partition: 1, key: 'invalid', value: '{' },
     { partition: 1, key: 'hidden', value: '{}' },
   ])
@@ -57,9 +57,9 @@ test('a worker reads what is committed in every partition, also of a new topic',
   await caughtUp
   assert.deepEqual([keys, errors], [['own', 'hidden'], ['The worker skips an invalid record']])
 
-  await kafka.deleteTopic(topic)
-  await kafka.createTopic(topic)
-  await kafka.produce(topic, { key: 'new', value: '{}' })
+  await kafka.deleteTopic(TOPIC)
+  await kafka.createTopic(TOPIC)
+  await kafka.produce(TOPIC, { key: 'new', value: '{}' })
   await eventually(() => assert.equal(keys.at(-1), 'new'))
 })
 
@@ -67,7 +67,7 @@ test('records that are acknowledged without offsets are no sign of a truncated t
   await using kafka = await startKafka()
   await using client = kafka.client()
   // With acks=all the offsets are only missing after the restart of a broker.
-  const producer = () => client.producer({ acks: 0 })
+  const producer = <K, V>() => client.producer<K, V>({ acks: 0 })
   const errors: string[] = []
   let applied = 0
   const options = {

@@ -199,11 +199,13 @@ for (const before of [0, 6])
       cluster.bucket.state = 'down'
       await cluster.append(23 - before, { timeOf: (at) => (at === 2 ? 9000 : 2000) })
       // The disk is slower than the store.
-      const warmUp: typeof log.warmUpSearch = (timestampMs, fromOffset, done) => {
+      const warmUp = (done: () => void): void => {
         cluster.bucket.state = 'up'
         if (log.localLogStartOffset === 20) done()
-        else simulation.after(50, () => warmUp(timestampMs, fromOffset, done))
+        else simulation.after(50, () => warmUp(done))
       }
-      t.mock.method(log, 'warmUpSearch', warmUp)
+      t.mock.method(log, 'warmUpSearch', (_ms: unknown, _from: unknown, done: () => void) =>
+        warmUp(done),
+      )
       assert.deepEqual(await cluster.offsets(spec), [before + 2])
     })

@@ -501,7 +501,7 @@ export class Cluster {
   }
 
   /**
-   * The metadata of a topic. Retries until the topic exists or `apiTimeoutMs` has passed. Uses
+   * The metadata of a topic. Without `autoCreate`, it rejects at once if the topic is missing. Uses
    * known metadata if it is not stale; with `withLeaders` it is requested once more if a partition
    * has no leader. The partition may still have none then: the caller may need a different one.
    */

@@ -30,7 +30,7 @@ export const producerKeys = {
   ...connectionKeys,
   'allow.auto.create.topics': boolean(
     true,
-    'Whether the broker may create a topic that does not exist when the producer sends to it. The broker must have `auto.create.topics.enable=true`.',
+    'Whether the broker may create a topic that does not exist when the producer sends to it. The broker must have `auto.create.topics.enable=true`. If false, a send waits up to 5 s for a missing topic before it fails, since a broker may not yet know a new one.',
     {
       isOwn: true,
     },

@@ -1,4 +1,7 @@
+import { retry } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
+import { Deadline } from '../deadline.ts'
+import { KafkaClientError } from '../kafka-client-error.ts'
 import type { TopicMetadata } from '../metadata-cache.ts'
 import type { AttemptOptions } from '../retry.ts'
 import { loadTracing } from '../tracing.ts'
@@ -7,6 +10,9 @@ import { TopicQueues } from './batches/topic-queues.ts'
 import { StickyPartitioner } from './partitioner.ts'
 import { preference } from './producer-settings.ts'
 import type { ProducerValues } from './producer-settings.ts'
+
+/** Brokers learn of a new topic one by one, also after its creation has been confirmed. */
+const PROPAGATION_MS = 5000
 
 /** The topics that a producer has used, each with the queues of its partitions. */
 export class ProducerTopics {
@@ -47,11 +53,21 @@ export class ProducerTopics {
 
   /** Waits for up to `max.block.ms`, unless `options` has a timeout. */
   metadata(name: string, options: AttemptOptions): Promise<TopicMetadata> {
-    return this.#cluster.topic(name, {
-      autoCreate: this.#values.allowAutoCreateTopics,
-      timeoutMs: options.timeoutMs ?? this.#values.maxBlockMs,
-      ...options,
-    })
+    const { world } = this.#cluster
+    const { timeoutMs = this.#values.maxBlockMs, signal } = options
+    const autoCreate = this.#values.allowAutoCreateTopics
+    const lookup = { ...options, autoCreate, timeoutMs }
+    if (autoCreate) return this.#cluster.topic(name, lookup)
+    const deadline = new Deadline(world.clock, lookup)
+    const untilKnown = {
+      isRetriable: (error: unknown) => KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION'),
+      timeoutMs: Math.min(timeoutMs, PROPAGATION_MS),
+      signal,
+      onRetry: (error: unknown) => options.failed?.(error),
+    }
+    return retry(world, untilKnown, () =>
+      this.#cluster.topic(name, { ...lookup, ...deadline.rest }),
+    )
   }
 
   /** Like `load`, but also requests the metadata of a known topic, which may have grown. */

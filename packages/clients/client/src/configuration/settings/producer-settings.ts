@@ -7,12 +7,14 @@ type Keys = InputOf<typeof producerKeys>
 export interface ProducerSettings {
   /**
    * Whether the broker may create a topic that does not exist when the producer sends to it. The
-   * broker must have `auto.create.topics.enable=true`. Default: `true`.
+   * broker must have `auto.create.topics.enable=true`. If false, a send waits up to 5 s for a
+   * missing topic before it fails, since a broker may not yet know a new one. Default: `true`.
    */
   readonly allowAutoCreateTopics?: Keys['allowAutoCreateTopics']
   /**
    * Whether the broker may create a topic that does not exist when the producer sends to it. The
-   * broker must have `auto.create.topics.enable=true`. Default: `true`.
+   * broker must have `auto.create.topics.enable=true`. If false, a send waits up to 5 s for a
+   * missing topic before it fails, since a broker may not yet know a new one. Default: `true`.
    */
   readonly 'allow.auto.create.topics'?: Keys['allow.auto.create.topics']
   /**

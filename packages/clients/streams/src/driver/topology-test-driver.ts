@@ -72,7 +72,8 @@ export class TopologyTestDriver<
    * `advanceWallClockTime`. With `topics`, inputs and outputs have the names and serdes of that map.
    *
    * Joins of tables give the results of Java's driver, which can keep a stale row if one record
-   * changes a row twice. With `joinsAsOnCluster` they correct it, as KafkaStreams does.
+   * changes a row twice. With `joinsAsOnCluster` they correct it, as KafkaStreams does, and
+   * `suppress` waits for the last millisecond of a session or a sliding window.
    */
   constructor(
     topology: Topology,

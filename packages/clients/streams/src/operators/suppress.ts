@@ -18,6 +18,8 @@ export interface Suppression {
    */
   readonly isFinal: boolean
   readonly waitMs: number
+  /** Sessions and sliding windows still take records in the millisecond in which the wait ends. */
+  readonly includesEnd: boolean
   readonly maxRecords: number
   readonly maxBytes: number
   readonly emitsEarly: boolean
@@ -28,6 +30,7 @@ export function suppress({
   store,
   isFinal,
   waitMs,
+  includesEnd,
   maxRecords,
   maxBytes,
   emitsEarly,
@@ -38,7 +41,9 @@ export function suppress({
     if (isFinal) context.shared.set(HAS_FINAL_RESULTS, true)
     const emitted = context.sensor('suppression-emit')
     const isFull = (): boolean => buffer.numRecords > maxRecords || buffer.sizeBytes > maxBytes
-    const mustEmit = (): boolean => buffer.minTimeMs + waitMs <= time.ms || (emitsEarly && isFull())
+    // Java does not wait for a window's last millisecond, and can emit several final results.
+    const holdMs = includesEnd && context.runsOnCluster ? waitMs + 1 : waitMs
+    const mustEmit = (): boolean => buffer.minTimeMs + holdMs <= time.ms || (emitsEarly && isFull())
     const emit = (key: unknown, value: unknown, oldValue: unknown, origin: RecordContext): void => {
       if (isFinal && value === null) return
       emitted.record()

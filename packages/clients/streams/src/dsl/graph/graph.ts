@@ -18,6 +18,8 @@ export interface Traits {
   readonly acceptsNullKeys?: boolean
   /** How long after its end a window of this aggregation can change. */
   readonly graceMs?: number | undefined
+  /** The end of such a window belongs to it. */
+  readonly includesEnd?: boolean | undefined
   readonly streamSource?: { readonly topics: Topics; readonly options: SourceOptions }
   /** A repartition that the application has not asked for, and that may be merged with others. */
   readonly impliedRepartition?: WithSerdes<unknown, unknown> & { readonly topic: string }

@@ -100,7 +100,7 @@ export function aggregateGroupedStream(
   options: AnyMaterialized = {},
 ): Table {
   const { graph } = grouped
-  const { emitsOnClose, graceMs } = windowing
+  const { emitsOnClose, graceMs, includesEnd } = windowing
   const prefix = fold.operation === 'reduce' ? 'KSTREAM-REDUCE' : 'KSTREAM-AGGREGATE'
   // Java's count(Materialized) skips a number that count() does not. Applications that move from
   // Java depend on it.
@@ -124,9 +124,7 @@ export function aggregateGroupedStream(
     name,
     windowing.operator({ name, fold, store, demand, emitsOnClose }),
     [store],
-    {
-      graceMs,
-    },
+    { graceMs, includesEnd },
   )
   return storedTable(
     { graph, step, key: windowing.keySerde(key), value },
@@ -209,9 +207,7 @@ export function aggregateCogroup(
       name,
       windowing.operator({ name, fold, store, demand, emitsOnClose: false }),
       [store],
-      {
-        graceMs: windowing.graceMs,
-      },
+      { graceMs: windowing.graceMs, includesEnd: windowing.includesEnd },
     )
   })
   const step = graph.addProcessor(

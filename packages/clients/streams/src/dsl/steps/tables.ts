@@ -143,8 +143,9 @@ export function suppress(table: Table, options: Suppressed): Table {
   if (!(maxRecords >= 0 && maxBytes >= 0))
     throw new RangeError('maxRecords and maxBytes must not be negative')
   const isFinal = options.untilWindowCloses === true
+  const windows = isFinal ? windowsUpstream(table.step) : []
   const waitMs = isFinal
-    ? windowGrace(table.step)
+    ? Math.max(...windows.map(({ graceMs = 0 }) => graceMs))
     : wholeNumber('untilTimeLimitMs', options.untilTimeLimitMs)
   const name = graph.names.givenOrNext('KTABLE-SUPPRESS', options.name)
   const store = graph.names.store('KTABLE-SUPPRESS', options.name && `${options.name}-store`)
@@ -164,6 +165,7 @@ export function suppress(table: Table, options: Suppressed): Table {
     store,
     isFinal,
     waitMs,
+    includesEnd: windows.some(({ includesEnd }) => includesEnd),
     maxRecords,
     maxBytes,
     emitsEarly: !isFinal && options.whenFull !== 'shut-down',
@@ -178,12 +180,12 @@ export function suppress(table: Table, options: Suppressed): Table {
   }
 }
 
-/** The longest grace period of the windowed aggregations upstream. */
-function windowGrace(step: Step): number {
-  if (step.graceMs !== undefined) return step.graceMs
+/** The nearest windowed aggregation on each path to a step. */
+function windowsUpstream(step: Step): Step[] {
+  if (step.graceMs !== undefined) return [step]
   if (step.parents.size === 0)
     throw new TopologyError(
       `untilWindowCloses needs windows, but the records of ${step.name} pass no windowed aggregation.`,
     )
-  return Math.max(...[...step.parents].map(windowGrace))
+  return [...step.parents].flatMap(windowsUpstream)
 }

@@ -38,6 +38,8 @@ export interface Windowing {
   readonly emitsOnClose: boolean
   /** How long after its end a window can change. */
   readonly graceMs?: number
+  /** The end of a window belongs to it. */
+  readonly includesEnd?: boolean
   store(name: string, options: AnyMaterialized, emitsOnClose: boolean): DeferredStore & TableStore
   operator(aggregation: Aggregation): Operator
   view(store: TableStore): TableView
@@ -91,6 +93,7 @@ export function parseWindowing(windows: Windows): Windowing {
         false,
       ),
       kind: 'sliding',
+      includesEnd: true,
       operator: (aggregation) =>
         timed(
           aggregation.emitsOnClose && 'closing',
@@ -168,6 +171,7 @@ function inWindowStore(
 function sessions(gapMs: number, graceMs: number): Windowing {
   return {
     kind: 'session',
+    includesEnd: true,
     emitsOnClose: false,
     graceMs: gapMs + graceMs,
     store(name, options, timeOrdered) {

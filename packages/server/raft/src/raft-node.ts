@@ -76,6 +76,10 @@ export class RaftNode {
   get highWatermark(): number {
     return this.#replica.highWatermark
   }
+  /** Whether a leader has reported committed records that this replica has yet to fetch. */
+  get isCatchingUp(): boolean {
+    return this.highWatermark < this.#replica.leaderHighWatermark
+  }
   get startOffset(): number {
     return this.#replica.options.log.startOffset()
   }

@@ -78,6 +78,8 @@ export class Replica {
   epoch = 0
   /** The timestamp for records that are appended now. */
   wallMs = 0
+  /** From the last fetch. It can be beyond the end of this log. */
+  leaderHighWatermark = 0
   #highWatermark = 0
   #flushedOffset = 0
   /** The end of the log when the current flush began; undefined if no flush is in progress. */

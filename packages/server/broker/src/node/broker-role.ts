@@ -145,6 +145,7 @@ export class BrokerRole {
     await this.#whenImage(
       (image) => (image.cluster.brokers.get(nodeId)?.epoch ?? -1) >= lifecycle.brokerEpoch,
     )
+    this.#options.authorization?.markLoaded()
     checkLogDirCount(config.static, this.#shared.metadata.image)
     const context = await this.#loadLogs(store, channels, lifecycle, { clusterId, journal })
     const tiered = await startTieredStorage(

@@ -74,6 +74,32 @@ for (const isOpen of [false, true]) {
   })
 }
 
+test('a controller that catches up does not decide by the ACLs of the past', async () => {
+  const nodes = saslNodes(
+    { ...authorizer, 'controller.quorum.fetch.max.bytes': '300' },
+    { 1: 'broker,controller', 2: 'controller', 3: 'controller' },
+    { notStarted: [3] },
+  )
+  await nodes.ready(1, 2)
+  await nodes.client(async (connect, world) => {
+    const alice = await as('alice', connect(1), world)
+    await createAcls(alice, acl('ALLOW', 'Describe', 'Cluster', 'kafka-cluster'))
+    for (let topic = 0; topic < 100; topic++)
+      await createAcls(alice, acl('ALLOW', 'Read', 'Topic', `t${topic}`))
+    await createAcls(alice, acl('DENY', 'Describe', 'Cluster', 'kafka-cluster', 'User:bob'))
+  })
+  nodes.machine(3).start()
+  await nodes.ready(3)
+  await nodes.client(async (connect, world) => {
+    const bob = await as('bob', connect(3, 9093), world)
+    const carol = await as('carol', connect(3, 9093), world)
+    const isDenied = async (user: RpcClient): Promise<boolean> =>
+      (await user.request(describeQuorumApi, 0, {})).errorCode === DENIED
+    while (await isDenied(carol)) await pause(world, 5)
+    assert.ok(await isDenied(bob))
+  })
+})
+
 test('a node does not start with settings that it cannot enforce', async () => {
   const rejection = async (config: Record<string, string>, message: RegExp): Promise<void> =>
     await assert.rejects(simCluster(1, config).ready(), message)

@@ -204,6 +204,7 @@ function takeFetched(
       : new Uint8Array(0)
   if (fetched === undefined) return false
   if (fetched.byteLength > 0) replica.appendFetched(fetched)
+  replica.leaderHighWatermark = highWatermark
   replica.commit(Math.min(replica.end.offset, highWatermark))
   return true
 }

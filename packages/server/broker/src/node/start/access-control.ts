@@ -91,6 +91,7 @@ export function connectAccessControl(
   ]
   quorum.publishTo(revocation)
   if (authorization === undefined) return
+  authorization.isCatchingUp = () => quorum.raft.isCatchingUp
   quorum.publishTo(authorization)
   authorization.revocation = revocation
   authorization.ownUser = () => userOn(config.controllerListenerNames[0])

@@ -43,6 +43,8 @@ export class Authorization implements MetadataPublisher {
   ownUser: () => string | undefined = () => undefined
   /** The same for the inter-broker listener. */
   ownBrokerUser: () => string | undefined = () => undefined
+  /** Whether the node knows of committed metadata that it has yet to fetch. */
+  isCatchingUp: () => boolean = () => false
   /** Set when the node has joined its cluster. */
   revocation: Revocation | undefined
   readonly #groupsClaim: string | undefined
@@ -97,6 +99,11 @@ export class Authorization implements MetadataPublisher {
   canDecideFor(principal: string): boolean {
     const { isLoaded, authorizer } = this.#rules
     return isLoaded || authorizer.settings.superUsers.has(principal)
+  }
+
+  /** For a broker that has read its own registration, and so all ACLs from before its start. */
+  markLoaded(): void {
+    this.#rules = { ...this.#rules, isLoaded: true }
   }
 
   /** The access of a request on a connection of this node. */
@@ -178,8 +185,8 @@ export class Authorization implements MetadataPublisher {
         delayedTopicsIn(image.configs.get(ALL_BROKERS)?.values ?? new Map()),
       )
     // The snapshot that a node starts with may be old. The log is read only when the quorum has a
-    // leader.
-    const isLoaded = rules.isLoaded || manifest.from === 'log'
+    // leader, and can take many fetches.
+    const isLoaded = rules.isLoaded || (manifest.from === 'log' && !this.isCatchingUp())
     const haveNodesChanged = image.cluster !== delta.base.cluster
     if (haveNodesChanged || mayHaveSwitched) rules.authorizer.reserved = reservedResources(image)
     const usesGroups = haveNodesChanged ? this.#allUseGroups(image) : rules.usesGroups

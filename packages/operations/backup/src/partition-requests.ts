@@ -58,13 +58,14 @@ export function markOf(batch: RecordBatch): BatchMark {
 export function atLeader<Result>(
   cluster: Cluster,
   { topic, partition }: TopicPartition,
-  send: (connection: BrokerConnection) => Promise<Result>,
+  send: (connection: BrokerConnection, leaderEpoch: number) => Promise<Result>,
 ): Promise<Result> {
   return cluster.retrying(`a request to the leader of ${topic}-${partition}`, async () => {
     try {
-      const leaderId = (await cluster.topic(topic)).partitions[partition]?.leaderId ?? -1
+      const { partitions } = await cluster.topic(topic)
+      const { leaderId = -1, leaderEpoch = -1 } = partitions[partition] ?? {}
       if (leaderId < 0) throw new KafkaClientError(errorCodes.LEADER_NOT_AVAILABLE)
-      return await send(await cluster.node(leaderId))
+      return await send(await cluster.node(leaderId), leaderEpoch)
     } catch (error) {
       cluster.forget(topic)
       throw error
@@ -184,15 +185,15 @@ function fetchOnce(
   partitionMaxBytes: number,
   isolationLevel: number,
 ): Promise<FetchResponse['responses'][number]['partitions'][number] | undefined> {
-  const partitions = [{ partition: place.partition, fetchOffset: offset, partitionMaxBytes }]
-  const request = {
-    maxWaitMs: 200,
-    minBytes: 1,
-    maxBytes: FETCH_BYTES,
-    isolationLevel,
-    topics: [{ topic: place.topic, partitions }],
-  }
-  return atLeader(cluster, place, async (connection) => {
+  const wanted = { partition: place.partition, fetchOffset: offset, partitionMaxBytes }
+  return atLeader(cluster, place, async (connection, currentLeaderEpoch) => {
+    const request = {
+      maxWaitMs: 200,
+      minBytes: 1,
+      maxBytes: FETCH_BYTES,
+      isolationLevel,
+      topics: [{ topic: place.topic, partitions: [{ ...wanted, currentLeaderEpoch }] }],
+    }
     const response = await connection.call(FETCH, request, { atMost: FETCH_BY_NAME })
     const found = response.responses[0]?.partitions[0]
     if (found?.errorCode === errorCodes.CORRUPT_MESSAGE) throw damaged(place, offset)

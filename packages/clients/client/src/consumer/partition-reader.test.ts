@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { sleep } from '@samsa/ports'
 import {
   ApiVersionsResponse,
   buildBatch,
@@ -9,6 +10,7 @@ import {
 } from '@samsa/protocol'
 import { FetchRequest, FetchResponse, MetadataResponse } from '@samsa/protocol'
 import { Simulation } from '@samsa/sim'
+import { ClientCluster } from '../../scenarios/client-cluster.ts'
 import { Cluster } from '../cluster.ts'
 import { PartitionReader } from './partition-reader.ts'
 
@@ -95,4 +97,24 @@ test('the records of one partition are not lost when another one fails', async (
   client.start()
   assert.ok(await simulation.until(() => isDone, 60_000))
   assert.deepEqual(read.toSorted(), [0, 1])
+})
+
+test('a reader leaves a broker that has become a follower', async () => {
+  const brokers = new ClientCluster(1)
+  await brokers.ready()
+  await brokers.addBroker(2)
+  await brokers.client(async (make, world) => {
+    const [admin, place] = [make().admin(), { topic: 't', partition: 0 }]
+    ;(await admin.createTopics([{ name: 't', partitions: 1, replicationFactor: 2 }])).all()
+    await make()
+      .producer()
+      .send({ ...place, value: 'a' })
+    await using cluster = new Cluster({ world, bootstrapServers: 'broker:9092' })
+    const replicas = (await cluster.topic('t')).partitions[0]?.replicas.toReversed() ?? []
+    await admin.alterPartitionReassignments([{ ...place, replicas }])
+    await admin.electLeaders('PREFERRED', [place])
+    await sleep(world.clock, 1000)
+    await new PartitionReader(cluster).read([{ ...place, offset: 0, endOffset: 1 }]).next()
+    assert.equal(cluster.lastKnown('t')?.partitions[0]?.leaderId, replicas[0])
+  })
 })

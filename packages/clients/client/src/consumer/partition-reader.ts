@@ -53,6 +53,8 @@ interface Assigned {
   readonly topic: string
   readonly partition: number
   offset: number
+  /** Without it a former leader responds as a follower, whose log may be shorter (KIP-320). */
+  leaderEpoch?: number
 }
 
 const FETCH = { request: FetchRequest, response: FetchResponse }
@@ -116,9 +118,10 @@ export class PartitionReader {
       const byLeader = new Map<number, Assigned[]>()
       for (const assigned of this.#assigned) {
         const metadata = await this.#cluster.topic(assigned.topic)
-        const leaderId = metadata.partitions[assigned.partition]?.leaderId
+        const { leaderId, leaderEpoch = -1 } = metadata.partitions[assigned.partition] ?? {}
         if (leaderId === undefined)
           throw new Error(`Topic ${assigned.topic} has no partition ${assigned.partition}`)
+        assigned.leaderEpoch = leaderEpoch
         byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), assigned])
       }
       const rounds = await Promise.allSettled(
@@ -211,6 +214,7 @@ export class PartitionReader {
           ...(byId ? { topicId: this.#cluster.lastKnown(topic)?.topicId ?? '' } : {}),
           partitions: requested.map((assigned) => ({
             partition: assigned.partition,
+            currentLeaderEpoch: assigned.leaderEpoch ?? -1,
             fetchOffset: assigned.offset,
             partitionMaxBytes: this.#options.maxPartitionBytes,
           })),

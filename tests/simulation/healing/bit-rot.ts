@@ -4,6 +4,8 @@ import type { Prng } from '@samsa/stdx'
 import type { SimNodes } from '../../../packages/server/broker/test/sim-nodes.ts'
 
 const DIRECTORY = '/data/a'
+/** An entry of a transaction index ends with the last stable offset. */
+const ABORTED_ENTRY_BYTES = 34
 /** Base offset, length, leader epoch and magic. */
 export const BYTES_OUTSIDE_CRC = 17
 
@@ -62,8 +64,13 @@ export class BitRot {
     for (const { id, path, position, mask } of flips.filter((flip) => flip !== undefined)) {
       this.#print?.(`flip: node ${id}, ${path}, byte ${position}, mask ${mask}`)
       this.#nodes.machine(id).volume.corrupt(path, position, mask)
-      if (!path.endsWith('.log'))
-        this.#flippedIndexes.set(`${id} ${path}`, { id, path, bytes: this.#read(id, path) })
+      if (path.endsWith('.log')) continue
+      const bytes = this.#read(id, path)
+      // A higher last stable offset may stay: a follower of Apache Kafka can write one.
+      const isInStableOffset =
+        path.endsWith('.txnindex') && (position + 1) % ABORTED_ENTRY_BYTES === 0
+      const mayStay = isInStableOffset && (bytes.readUInt8(position) & mask) !== 0
+      if (!mayStay) this.#flippedIndexes.set(`${id} ${path}`, { id, path, bytes })
     }
   }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { posix } from 'node:path'
 import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import {
@@ -9,7 +10,7 @@ import {
   encodeResponseFrame,
 } from '@samsa/protocol'
 import { FetchRequest, FetchResponse, MetadataResponse } from '@samsa/protocol'
-import { Simulation } from '@samsa/sim'
+import { MemoryDisk, Simulation } from '@samsa/sim'
 import { ClientCluster } from '../../scenarios/client-cluster.ts'
 import { Cluster } from '../cluster.ts'
 import { PartitionReader } from './partition-reader.ts'
@@ -116,5 +117,34 @@ test('a reader leaves a broker that has become a follower', async () => {
     await sleep(world.clock, 1000)
     await new PartitionReader(cluster).read([{ ...place, offset: 0, endOffset: 1 }]).next()
     assert.equal(cluster.lastKnown('t')?.partitions[0]?.leaderId, replicas[0])
+  })
+})
+
+test('a reader notices that the disk of the broker was restored from a snapshot', async () => {
+  const brokers = new ClientCluster(1)
+  const { broker } = brokers
+  await brokers.ready()
+  await brokers.client(async (make, world) => {
+    const [producer, place] = [make().producer(), { topic: 't', partition: 0 }]
+    await producer.send({ ...place, value: 'kept' })
+    const snapshot = structuredClone(broker.volume.contents())
+    // Each start raises the leader epoch.
+    for (let starts = 0; starts < 2; starts++) {
+      broker.kill()
+      broker.start()
+      await producer.send({ ...place, value: 'lost' })
+    }
+    await using cluster = new Cluster({ world, bootstrapServers: 'broker:9092' })
+    await cluster.topic('t')
+    broker.kill()
+    const disk = new MemoryDisk(broker.volume)
+    disk.removeTree('/data')
+    for (const [path, bytes] of snapshot) {
+      disk.makeDirectory(posix.dirname(path))
+      disk.writeFile(path, bytes)
+    }
+    broker.start()
+    const reading = new PartitionReader(cluster).read([{ ...place, offset: 3, endOffset: 4 }])
+    await assert.rejects(reading.next(), /Offset 3 of t-0 is out of range/)
   })
 })

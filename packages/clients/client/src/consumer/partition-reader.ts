@@ -70,6 +70,8 @@ export class PartitionReader {
   #failure: unknown
   /** The retriable error of the last poll. */
   #obstacle: unknown
+  /** By partition, the epoch that its leader has not known since a time. */
+  readonly #unknownEpochs = new Map<string, { epoch: number; sinceMs: number }>()
 
   constructor(cluster: Cluster, options: PartitionReaderOptions = {}) {
     this.#cluster = cluster
@@ -121,7 +123,7 @@ export class PartitionReader {
         const { leaderId, leaderEpoch = -1 } = metadata.partitions[assigned.partition] ?? {}
         if (leaderId === undefined)
           throw new Error(`Topic ${assigned.topic} has no partition ${assigned.partition}`)
-        assigned.leaderEpoch = leaderEpoch
+        assigned.leaderEpoch = this.#isLostEpoch(assigned, leaderEpoch) ? -1 : leaderEpoch
         byLeader.set(leaderId, [...(byLeader.get(leaderId) ?? []), assigned])
       }
       const rounds = await Promise.allSettled(
@@ -177,6 +179,23 @@ export class PartitionReader {
       else if (clock.monotonicMs() - progressMs >= (patienceMs ?? this.#cluster.apiTimeoutMs))
         throw this.#timeoutError(first)
     }
+  }
+
+  /** A leader soon learns of a new epoch, unless the cluster was restored to an earlier state. */
+  #isLostEpoch({ topic, partition }: Assigned, epoch: number): boolean {
+    const unknown = this.#unknownEpochs.get(`${topic}-${partition}`)
+    const { world, requestTimeoutMs } = this.#cluster
+    return (
+      unknown?.epoch === epoch && world.clock.monotonicMs() - unknown.sinceMs > requestTimeoutMs
+    )
+  }
+
+  #trackEpoch({ topic, partition, leaderEpoch: epoch = -1 }: Assigned, errorCode: number): void {
+    const key = `${topic}-${partition}`
+    if (epoch < 0) return
+    if (errorCode !== errorCodes.UNKNOWN_LEADER_EPOCH) this.#unknownEpochs.delete(key)
+    else if (this.#unknownEpochs.get(key)?.epoch !== epoch)
+      this.#unknownEpochs.set(key, { epoch, sinceMs: this.#cluster.world.clock.monotonicMs() })
   }
 
   #timeoutError({ topic, partition, offset }: Assigned): KafkaTimeoutError {
@@ -235,6 +254,7 @@ export class PartitionReader {
           .get(name ?? '')
           ?.find((assigned) => assigned.partition === result.partitionIndex)
         if (requested === undefined) continue
+        this.#trackEpoch(requested, result.errorCode)
         try {
           const records = this.#read(requested, result)
           if (records.sizeBytes > 0) fetched.push(records)

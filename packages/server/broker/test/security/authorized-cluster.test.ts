@@ -100,6 +100,35 @@ test('a controller that catches up does not decide by the ACLs of the past', asy
   })
 })
 
+test('a broker decides by its ACLs when it is ready, also if the metadata log stays ahead', async () => {
+  const nodes = saslNodes(
+    { ...authorizer, 'controller.quorum.fetch.max.bytes': '1' },
+    { 1: 'controller', 2: 'broker' },
+    { notStarted: [2] },
+  )
+  await nodes.ready(1)
+  await nodes.client(async (connect, world) => {
+    const writing = new AbortController()
+    const writers = ['a', 'b'].map(async (prefix) => {
+      const alice = await as('alice', connect(1, 9093), world)
+      await createAcls(alice, acl('ALLOW', 'Describe', 'Cluster', 'kafka-cluster'))
+      for (let topic = 0; !writing.signal.aborted; topic++)
+        await createAcls(alice, acl('ALLOW', 'Read', 'Topic', `${prefix}${topic}`))
+    })
+    await pause(world, 100)
+    nodes.machine(2).start()
+    let bob: RpcClient | undefined
+    while (bob === undefined) {
+      await pause(world, 20)
+      bob = await as('bob', connect(2), world).catch(() => undefined)
+    }
+    const { errorCode } = await bob.request(apis.DescribeLogDirs, 3, { topics: null })
+    writing.abort()
+    await Promise.all(writers)
+    assert.equal(errorCode, 0)
+  })
+})
+
 test('a node does not start with settings that it cannot enforce', async () => {
   const rejection = async (config: Record<string, string>, message: RegExp): Promise<void> =>
     await assert.rejects(simCluster(1, config).ready(), message)

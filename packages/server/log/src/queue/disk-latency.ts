@@ -57,7 +57,7 @@ export class DiskLatency {
 
   /** Slow for long enough to move leaders. One call just above the limit is not. */
   get isAiling(): boolean {
-    return this.#recent().totalMs + this.#slowWaitMs >= 2 * this.#options.slowMs()
+    return this.#totalWith(this.#slowWaitMs) >= 2 * this.#options.slowMs()
   }
 
   /** Whether changes that are made directly would hold up the event loop. */
@@ -89,14 +89,19 @@ export class DiskLatency {
       if (this.#excess.ms === BEARABLE_MS) this.#hold(nowMs)
     }
     if (durationMs < this.#options.slowMs()) return
-    const { totalMs, longestMs, endedMs } = this.#recent()
+    const { longestMs } = this.#recent()
     this.#hold(nowMs)
     this.#slow = {
-      // Calls side by side count once.
-      totalMs: totalMs + Math.min(durationMs, nowMs - endedMs),
+      totalMs: this.#totalWith(Math.max(durationMs, this.#slowWaitMs)),
       longestMs: Math.max(longestMs, durationMs),
       endedMs: nowMs,
     }
+  }
+
+  /** The time in slow calls, with one that has lasted until now. Calls side by side count once. */
+  #totalWith(durationMs: number): number {
+    const { totalMs, endedMs } = this.#recent()
+    return totalMs + Math.min(durationMs, this.#nowMs - endedMs)
   }
 
   /** A disk that is slow only under direct writes must not change the mode back and forth. */

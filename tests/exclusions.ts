@@ -22,10 +22,13 @@ const OWN_NODES = {
     platform platform-* image systemd kubernetes strimzi terraform console-first-visit console-pictures analytics-guide
     console-secured console-connects connect-security delays-secured lag-alerts wine arm64 guide-streaming-sql
     connect-java-* druid pinot nifi upgrade cluster-soak testcontainers pytest-kafka spring-cloud-stream
-    s3-restore cassandra splunk google-cloud-storage pubsub synapse
+    s3-restore cassandra splunk google-cloud-storage pubsub synapse tutorial guide-processes
   `,
-  'it tests something else, and its broker is that of @samsa/testing':
-    'cdc-postgresql-short cdc-mongodb-{security,election,shards,surprises} copy-types-* copy-samples copy-verify connect-registry console-ldap mirror-guide toolchains strimzi-fields ksqldb-rest-cases',
+  'it tests something else, and its broker is that of @samsa/testing': `
+    cdc-postgresql-{short,promotion,failover} cdc-*-{histories,binlog,values,coverage,backfill,migrations} cdc-sql
+    cdc-mongodb-{security,election,shards,surprises,failover} copy-types-* copy-samples copy-verify* copy-repair-*
+    connect-registry console-ldap mirror-guide toolchains strimzi-fields ksqldb-rest-cases streams-evolution data-contracts values
+  `,
 }
 
 export const NOT_ON_KAFKA: Exclusions = {
@@ -39,7 +42,7 @@ export const NOT_ON_KAFKA: Exclusions = {
     'sasl-cluster mixed-validation self-healing-mixed tiered-handover mirror link link-credentials delays-mixed incident-kafka-*',
   "it replays Apache Kafka's recorded responses": 'security-recorded connect-rest-recorded',
   "it tests a function that only Samsa's nodes have": `
-    copy-random-* self-healing gateway-tls serializers registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
+    copy-random-* self-healing gateway-tls serializers validators field-encryption registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
     incident-shared-machine link-failover link-services ledger*
     incident-killed-broker incident-frozen-broker
     incident-one-sided-refusal incident-failing-store incident-full-disk incident-heap-*
@@ -53,6 +56,8 @@ export const NOT_ON_THREE: Exclusions = {
   ...OWN_NODES,
   "kafkajs's createTopics fails if another broker does not know the topic yet":
     'kafkajs-applications',
+  'it replays requests to Connect, and its broker is that of @samsa/testing':
+    'connect-rest-recorded',
   'it starts a cluster itself': `
     mixed-brokers mixed-controllers mixed-quorum mixed-roll-* mixed-access mixed-validation rolling-restart chaos* client-leaders
     librdkafka-tests-* sarama-tests franz-go-tests apache-tests pipelines-cluster flink spark spring iceberg connect-cluster sasl-cluster connect-java

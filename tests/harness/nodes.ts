@@ -51,6 +51,9 @@ export const useNodes = (count: number): void => {
   peerCount = count - 1
 }
 
+let peerStarts = 0
+export const countPeerStarts = (): number => peerStarts
+
 const endedPeers: string[] = []
 
 /**
@@ -401,6 +404,7 @@ export class BrokerNode {
       env: { ...process.env, TZ: 'UTC', ...this.#options.environment },
     })
     this.#child = child
+    if (this.#isPeer) peerStarts++
     child.on('close', () => {
       if (this.#isPeer && temporary.has(this) && !child.killed)
         endedPeers.push(`node ${this.id}\n${this.output().slice(-3000)}`)

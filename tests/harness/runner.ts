@@ -6,11 +6,11 @@ import { testsDir } from './artifacts.ts'
 import { killChildren } from './children.ts'
 import { hashOutput } from './differences.ts'
 import { isIsolated, runIsolated } from './isolation.ts'
-import { BrokerNode, keepOutputIn, removeNodes, takeEndedPeers } from './nodes.ts'
+import { BrokerNode, countPeerStarts, keepOutputIn, removeNodes, takeEndedPeers } from './nodes.ts'
 import type { Target } from './nodes.ts'
 import { kafkaVersion, releaseCache } from './release.ts'
 import { Transcript } from './suite.ts'
-import type { Step, Suite } from './suite.ts'
+import type { Step, Suite, SuiteContext } from './suite.ts'
 import { ToolHost } from './tool-host.ts'
 
 export interface SuiteResult {
@@ -93,6 +93,30 @@ const isolatedResult = async (target: Target, suite: Suite, modes: Modes): Promi
   }
 }
 
+/** Fails a suite that would otherwise pass on Apache Kafka, or on three nodes, without them. */
+async function runInMode(suite: Suite, context: SuiteContext): Promise<void> {
+  const { log, target, nodes } = context
+  const [used, peerStarts] = [new Set<string | symbol>(), countPeerStarts()]
+  await suite.run(
+    new Proxy(context, {
+      get(fields, name) {
+        used.add(name)
+        return Reflect.get(fields, name)
+      },
+    }),
+  )
+  if (!suite.ownNode || log.skipped !== undefined) return
+  const advice = 'If it cannot, give the reason in tests/exclusions.ts.'
+  if (target === 'kafka')
+    log.check('the suite uses its target', used.has('target') || used.has('node'), advice)
+  if (nodes > 1)
+    log.check(
+      'the suite uses all nodes',
+      used.has('nodes') || countPeerStarts() > peerStarts,
+      advice,
+    )
+}
+
 export const runTarget = async (
   target: Target,
   suites: readonly Suite[],
@@ -118,7 +142,7 @@ export const runTarget = async (
           shared = await BrokerNode.start(target, { cheapJvm: true })
         const node = own ?? shared
         if (!node) throw new Error('no node')
-        await suite.run({
+        await runInMode(suite, {
           ...modes,
           target,
           node,

@@ -21,8 +21,7 @@ export const values: Suite = {
   name: 'values',
   title: 'Edge values in five formats, from every writer to every reader',
   ownNode: true,
-  async run({ target, log }) {
-    if (target !== 'samsa') return
+  async run({ log }) {
     // For example VALUES='avro_.* jdbc' runs only the pairs of topic and reader that match.
     const only = process.env['VALUES']
     await using stack = new AsyncDisposableStack()

@@ -50,6 +50,12 @@ const checks: Step[] = [
     node,
     ['scripts/sim.ts', 'cluster', '--seed', '31', '--seeds', '100', '--jobs', '2'],
   ],
+  [
+    'simulator',
+    node,
+    ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '60', '--jobs', '2'],
+  ],
+  ['contents of the image', node, ['scripts/image-project.ts', '.cache/image-project']],
 ]
 
 /** These wait for much of their time. */
@@ -59,20 +65,12 @@ const suites: Step[] = [
   ['peers', node, ['tests/main.ts', '--recorded', ...PEERS]],
 ]
 
-/** The first uses one core for minutes, so the others run beside it. */
-const packages: Step[] = [
-  ['packages', node, ['scripts/pack-check.ts', '--short']],
-  ['contents of the image', node, ['scripts/image-project.ts', '.cache/image-project']],
-]
+/** It uses one core for minutes, but its programs have deadlines. */
+const packages: Step = ['packages', node, ['scripts/pack-check.ts', '--short']]
+const mutants: Step = ['mutants', node, ['scripts/mutate.ts', '--smoke']]
 const smokes: Step[] = [
   ['benchmarks', node, ['scripts/bench-smoke.ts']],
   ['system tests', node, ['scripts/test-system.ts']],
-  [
-    'simulator',
-    node,
-    ['scripts/sim.ts', '--seed', '1', '--seeds', '30', '--seconds', '60', '--jobs', '2'],
-  ],
-  ['mutants', node, ['scripts/mutate.ts', '--smoke']],
 ]
 
 const withLowPriority = ([name, program, args]: Step): Step => [
@@ -82,8 +80,11 @@ const withLowPriority = ([name, program, args]: Step): Step => [
 ]
 
 const first = await runSteps([['dependencies', 'npm', ['run', '--silent', 'deps:check']]])
-const sideBySide = await Promise.all([runSteps(checks.map(withLowPriority)), runSteps(suites)])
-const last = await Promise.all([runSteps(packages), runSteps(smokes)])
+const sideBySide = await Promise.all([
+  runSteps([...checks.map(withLowPriority), packages]),
+  runSteps(suites),
+])
+const last = await Promise.all([runSteps([mutants]), runSteps(smokes)])
 const results = [first, ...sideBySide, ...last].flat()
 console.log(
   `\n== ${results.map(({ name, seconds }) => `${name} ${seconds.toFixed(0)} s`).join(', ')}`,

@@ -3,7 +3,7 @@ import type { TwinStep } from '../../harness/twin-tools.ts'
 /** The brokers have different loggers, apart from the one that a line below sets. */
 const ownLogger = (text: string): string => text.match(/^Dynamic.*|.*interop.*/gm)?.join('\n') ?? ''
 
-export const configLines: readonly TwinStep[] = [
+export const configLines = (nodes: number): readonly TwinStep[] => [
   'kafka-topics --create --topic configured --config retention.ms=1000',
   'kafka-configs --describe --entity-type topics --entity-name configured',
   'kafka-configs --describe --entity-type topics --entity-name configured --all',
@@ -32,7 +32,8 @@ export const configLines: readonly TwinStep[] = [
   'kafka-configs --alter --entity-type brokers --entity-name 1 --add-config log.retention.ms=1800000',
   'kafka-configs --describe --entity-type brokers --entity-name 1',
   'kafka-configs --describe --entity-type brokers --entity-default',
-  'kafka-configs --describe --entity-type topics --entity-name configured --all',
+  // Any broker may respond, and only the first has that retention.
+  nodes > 1 ? '' : 'kafka-configs --describe --entity-type topics --entity-name configured --all',
   'kafka-configs --alter --entity-type brokers --entity-name 1 --add-config num.partitions=3',
   'kafka-configs --alter --entity-type brokers --entity-name 1 --add-config broker.id=3',
   'kafka-configs --alter --entity-type brokers --entity-name 1 --add-config log.dirs=/tmp/elsewhere',

@@ -97,6 +97,18 @@ test('an async isRetriable does not make every error retriable', async () => {
   }
 })
 
+test('an isRetriable that returns a promise ends the run', async () => {
+  await broker.createTopic('failing')
+  await broker.produce('failing', 'a')
+  await using consumer = kafka.consumer({ groupId: 'p', autoOffsetReset: 'earliest' })
+  consumer.subscribe('failing')
+  const options = {
+    eachRecord: () => Promise.reject(new Error('no stock')),
+    isRetriable: untyped(() => Promise.reject(new Error('no verdict'))),
+  }
+  await rejected(() => consumer.run(options).finished, /isRetriable must not return a promise/)
+})
+
 test('options that would stall a consumer are rejected', async () => {
   const consumer = kafka.consumer()
   consumer.assign([place])

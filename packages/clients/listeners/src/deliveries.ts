@@ -106,7 +106,7 @@ export class Deliveries {
     if (gate.holds(topic, record.partition))
       return run.wait(gate.opened).then(() => this.direct(record, run))
     counts.received++
-    if (settings.filter !== undefined && !settings.filter(record)) return undefined
+    if (!passesFilter(settings, record)) return undefined
     // An unreadable record fails before the handler has done anything.
     void record.value
     return handler(record, new AutomaticContext(this.#source, topic, 1))
@@ -201,11 +201,11 @@ export class Deliveries {
 
   async #handle(call: Call, context: ListenerContext): Promise<void> {
     const { handler, settings, environment } = this.#runtime
-    const { batch, filter, replyTo } = settings
+    const { batch, replyTo } = settings
     const records = call.records.filter((record) => {
       try {
         if (!this.#isWanted(record)) return false
-        if (filter !== undefined && !filter(record)) return false
+        if (!passesFilter(settings, record)) return false
         void record.value
         if (batch === true) void record.key
         return true
@@ -370,3 +370,7 @@ const COUNTERS = {
  * batch.
  */
 class UnreadRecordError extends BatchFailedError {}
+
+function passesFilter({ filter }: ListenerSettings, record: AnyRecord): boolean {
+  return filter === undefined || toolkit.verdictOf('filter', filter(record))
+}

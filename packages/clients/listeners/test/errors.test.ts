@@ -375,3 +375,16 @@ test('a registry that rejects the credentials of a handler is named, and costs n
   assert.partialDeepStrictEqual(listener.status().counts, { retried: 5, deadLetters: 0 })
   assert.ok(lines.some((line) => line.includes(`GET ${url}/subjects (HTTP 401): Unauthorized`)))
 })
+
+for (const batch of [false, true])
+  test(`a filter that returns a promise lets no record pass, with batch: ${batch}`, async (t) => {
+    const { kafka, application } = await fixture(t)
+    await kafka.produce('orders', '1')
+    const app = application()
+    const options = { topics: 'orders', batch, filter: () => Promise.resolve(false) }
+    app.listen(options as never, () => assert.fail('the record has passed'))
+    await app.start()
+    await kafka.groups.caughtUp('shop', 'orders')
+    const letters = (await kafka.records('orders-dlt')).map((letter) => readDeadLetter(letter))
+    assert.match(letters[0]?.errorMessage ?? '', /filter must not return a promise/)
+  })

@@ -1,4 +1,5 @@
 import { types } from 'node:util'
+import { isThenable } from '@samsa/stdx'
 import { RecordDeserializationError } from '../records/deserializer.ts'
 
 /**
@@ -33,6 +34,17 @@ export function checkIsRetriable(isRetriable: unknown): void {
     )
 }
 
+/**
+ * The result of the user's predicate `name`. Throws a TypeError if it is a promise, which a function
+ * can also return without being async.
+ */
+export function verdictOf(name: string, result: boolean): boolean {
+  if (!isThenable(result)) return result
+  // Its rejection would end the process.
+  result.then(undefined, () => undefined)
+  throw new TypeError(`${name} must not return a promise, since that always counts as true`)
+}
+
 /** Whether a retry can succeed. It cannot if the record could not be deserialized. */
 export function isWorthRetry(
   error: unknown,
@@ -43,5 +55,5 @@ export function isWorthRetry(
     findCause(error, NotRetriableError) !== undefined
   )
     return false
-  return isRetriable === undefined || isRetriable(error)
+  return isRetriable === undefined || verdictOf('isRetriable', isRetriable(error))
 }

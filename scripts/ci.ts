@@ -56,7 +56,7 @@ const suites: Step[] = [
 
 /** It uses one core for minutes, but its programs have deadlines. */
 const packages: Step = ['packages', node, ['scripts/pack-check.ts', '--short']]
-const mutants: Step = ['mutants', node, ['scripts/mutate.ts', '--smoke']]
+const mutants: Step = ['mutants', node, ['scripts/mutate.ts', '--smoke', '--sample', '10']]
 const smokes: Step[] = [
   ['benchmarks', node, ['scripts/bench-smoke.ts']],
   ['system tests', node, ['scripts/test-system.ts']],

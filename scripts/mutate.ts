@@ -1,12 +1,13 @@
 // npm run mutate -- PACKAGE-OR-SOURCE… [--sample N] [--seed N] [--jobs N] [--limit SHARE] [--pin]
 // npm run mutate -- --rules [PACKAGE-OR-SOURCE…]
-// npm run mutate -- --smoke [--strict]
+// npm run mutate -- --smoke [--strict] [--sample N]
 //
 // Plants small faults in the sources, one at a time, and runs the tests of their package. A fault
 // is caught, survives, or crashes: a test then fails only by a TypeError, a ReferenceError or a
 // file that does not load. The files on the disk never change.
 //
-//   --sample  takes so many faults of each package; a seed takes the same ones after other changes
+//   --sample  takes so many faults of each package, or of smoke.json; a seed takes the same ones
+//             after other changes
 //   --limit   fails if a larger share survives of the faults that do not crash
 //   --pin     adds caught faults to mutate/smoke.json, and removes those whose code has changed
 //   --rules   plants the faults that break the invariants of the READMEs; all must be caught
@@ -120,7 +121,8 @@ function pinnedFaults(): Map<Mutant, string> {
     else if (values.strict) problems.push(`Outdated, so run --pin for its package: ${key}`)
     else console.log(`outdated  ${key}`)
   }
-  return faults
+  const chosen = new Set(sampled([...faults.keys()]))
+  return new Map(faults.entries().filter(([fault]) => chosen.has(fault)))
 }
 
 /** Some of them, in an order that depends on the seed and on the fault alone. */

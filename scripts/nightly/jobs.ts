@@ -54,6 +54,7 @@ export const jobs: readonly Job[] = [
   ...simulation('cluster-simulator', 'cluster ', 4, 4),
   ...simulation('windows-simulator', '--windows ', 1, 8),
   job('properties', `scripts/test.ts --all --seed=${seed}`),
+  job('kept-seeds', '--test scripts/sim/kept-seeds.slow.test.ts', 'KEPT_SEEDS=all'),
   job('quorum', `--test ${QUORUM_TEST}`, 'RAFT_SEEDS=1000'),
   job('fairness', `--test ${FAIRNESS_TEST}`, 'LOAD_PARTITIONS=20000'),
   job('delivery', `--test --test-skip-pattern=close: ${DELIVERY_TESTS}`, 'DELIVERY_FORM=full'),

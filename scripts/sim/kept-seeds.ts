@@ -22,7 +22,7 @@ export function keptSeeds(): KeptSeed[] {
   }))
 }
 
-/** Adds a seed to those that CI runs, unless it is there. */
+/** Adds a seed to those that the tests repeat, unless it is there. */
 export function keepSeed({ file, seed, failure }: KeptSeed): void {
   if (keptSeeds().some((kept) => kept.file === file && kept.seed === seed)) return
   appendFileSync(FILE, `${file} ${seed} ${failure}\n`)

@@ -38,7 +38,7 @@ const { broker, connection, prepareGroup, close } = await openSite({
 after(close)
 
 describe('producers with a large backlog', SUITE, () => {
-  for (const { name, title, topic } of sample(cellsIn(PRODUCING, 'large backlog'), 3, 1)) {
+  for (const { name, title, topic } of sample(cellsIn(PRODUCING, 'large backlog'), 6, 4)) {
     test(title, CELL, async (t) => {
       await broker.createTopic(topic)
       broker.faults.delay('Produce', { topic, at: 'request', ms: 1000 })
@@ -71,8 +71,8 @@ for (const [turn, compressionType] of (['none', 'zstd'] as const).entries()) {
     const backlog = useBacklog(`backlog-${compressionType}`, SIZES.backlog, compressionType)
     for (const { name, title, ...cell } of sample(
       cellsIn(CONSUMING, 'large backlog'),
-      6,
-      4 * turn,
+      11,
+      8 * turn,
     )) {
       test(`${title}, compression ${compressionType}`, CELL, async (t) => {
         const topic = `${cell.topic}-${compressionType}`
@@ -95,7 +95,7 @@ describe('connect and close', SUITE, () => {
     ...cellsIn({ ...PRODUCING, ...CONSUMING }, 'connect and close'),
     ...Object.keys(REUSING).map((name) => buildCell('connect and close', name, 'no leak')),
   ]
-  for (const { name, title, topic: prefix } of sample(cells, 8, 0)) {
+  for (const { name, title, topic: prefix } of sample(cells, 12, 0)) {
     test(title, CELL, async (t) => {
       const topics = range(SIZES.lanes).map((lane) => `${prefix}-${lane}`)
       await Promise.all(topics.map((topic) => prepareGroup({ name, topic })))

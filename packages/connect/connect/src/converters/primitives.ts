@@ -102,9 +102,10 @@ export const simpleHeaderConverter = defineHeaderConverter({
     write: (schema, value) => (value === null ? null : literalText(value, schema)),
     read(bytes) {
       if (bytes === null) return NOTHING
-      return isUtf8(bytes)
-        ? parseLiteral(bytes.toString())
-        : { schema: Schema.bytes(), value: bytes }
+      if (!isUtf8(bytes)) return { schema: Schema.bytes(), value: bytes }
+      const text = bytes.toString()
+      // The value null would be written back as a header without a value.
+      return text === 'null' ? { schema: Schema.string(), value: text } : parseLiteral(text)
     },
   }),
 })

@@ -67,9 +67,9 @@ test('JSON is read as it was written, or the error names the field', async () =>
 
 test('a header only gets a type that keeps its text, and a string must be text', async () => {
   const values = []
-  for (const text of ['7', 'true', '1.5', '[1,2]', '007', '10:11', '1.23456789012', '1.0'])
+  for (const text of ['7', 'true', '1.5', '[1,2]', '007', '10:11', '1.23456789012', '1.0', 'null'])
     values.push((await read('SimpleHeaderConverter', text)).value)
-  assert.deepEqual(values, [7, true, 1.5, [1, 2], '007', '10:11', '1.23456789012', '1.0'])
+  assert.deepEqual(values, [7, true, 1.5, [1, 2], '007', '10:11', '1.23456789012', '1.0', 'null'])
   assert.deepEqual((await read('SimpleHeaderConverter', Buffer.of(255))).value, Buffer.of(255))
   await assert.rejects(read('StringConverter', Buffer.of(255)), /ByteArrayConverter/)
 })

@@ -237,7 +237,7 @@ describe('records', () => {
     await kafka.createTopic('formats')
     await web.send(
       '/topics/formats/records?valueFormat=json',
-      '{"value":{"n":9007199254740993},"headers":{"a":{"base64":"/w=="},"b":5}}',
+      '{"value":{"n":9007199254740993},"headers":{"a":{"base64":"/w=="},"b":9007199254740993}}',
     )
     await web.send('/topics/formats/records?valueFormat=base64', { value: '/wA=' })
     await kafka.produce('formats', '{\n"id": 1}')
@@ -245,7 +245,7 @@ describe('records', () => {
     await stream.next()
     assert.match(
       (await stream.next()).text,
-      /"key":null,"value":{"n":9007199254740993},"headers":{"a":{"base64":"\/w=="},"b":"5"}}$/,
+      /"key":null,"value":{"n":9007199254740993},"headers":{"a":{"base64":"\/w=="},"b":"9007199254740993"}}$/,
     )
     assert.match(
       (await stream.next()).text,

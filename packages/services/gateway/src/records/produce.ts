@@ -16,7 +16,7 @@ import type { Format, Part, formatOptions } from './formats.ts'
 
 const HEADER = 'The value of a header is a string, a number, null or { "base64": "…" }'
 const headerValue = v.union(
-  [v.null(), v.string(), v.number(), v.object({ base64: v.unknown() }, HEADER)],
+  [v.null(), v.string(), v.number(), v.bigint(), v.object({ base64: v.unknown() }, HEADER)],
   HEADER,
 )
 
@@ -142,7 +142,7 @@ function buildRecord(
 
 function buildHeader([key, value]: [string, v.InferOutput<typeof headerValue>]): OutgoingHeader {
   if (value === null || typeof value === 'string') return { key, value }
-  if (typeof value === 'number') return { key, value: String(value) }
+  if (typeof value !== 'object') return { key, value: String(value) }
   return { key, value: bytesIn('A header', value.base64, 'base64') }
 }
 

@@ -232,7 +232,7 @@ export class Deliveries {
     if (this.#suffix === '' && !(topics instanceof RegExp)) return true
     const writer = record.header(retryHeaders.group)?.toString()
     if (!(topics instanceof RegExp)) return writer === undefined || writer === groupId
-    if (writer === undefined) return true
+    if (writer === undefined || toolkit.isPassedOn(record)) return true
     if (writer !== groupId) {
       // The headers alone do not tell, because a handler may pass them on with its result.
       const original = /^(.+)-(?:dlt|retry(?:-\d+)?)$/.exec(record.topic)?.[1]

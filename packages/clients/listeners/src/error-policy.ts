@@ -97,6 +97,7 @@ export class ErrorPolicy {
     const details = {
       error,
       groupId,
+      destination: topic,
       attempt: round + (next ? 1 : 0),
       notBeforeMs: next && clock.nowMs() + next.delayMs,
     }

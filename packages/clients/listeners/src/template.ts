@@ -9,6 +9,7 @@ import type {
   RecordMetadata,
   TopicPartitionOffset,
 } from '@samsa/client'
+import * as toolkit from '@samsa/client/toolkit'
 import type { TopicMap, TypedProducerRecord } from '@samsa/serde'
 import { awaitedLater } from '@samsa/stdx'
 import type { Environment } from './environment.ts'
@@ -178,8 +179,11 @@ function outgoing(
 ): ProducerRecord<unknown, unknown> {
   const record = given as TemplateRecord
   const { headers = [] } = record
-  const list = Array.isArray(headers)
+  if (!Array.isArray(headers)) toolkit.requireObject('headers', headers)
+  const list: readonly OutgoingHeader[] = Array.isArray(headers)
     ? headers
     : Object.entries(headers).map(([key, value]) => ({ key, value }))
-  return { ...record, headers: [...list, ...added] }
+  // A handler may pass on the headers of the request that it is serving.
+  const kept = list.filter(({ key }) => !added.some((header) => header.key === key))
+  return { ...record, headers: [...kept, ...added] }
 }

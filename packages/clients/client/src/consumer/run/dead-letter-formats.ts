@@ -42,7 +42,7 @@ export interface DeadLetterFormat {
 export const DEAD_LETTER_FORMATS: readonly DeadLetterFormat[] = [
   {
     writtenBy: 'client',
-    headers: /^samsa-(original-|retry-|error|group$)/,
+    headers: /^samsa-(original-|retry-|error|group$|destination-topic$)/,
     fields: {
       topic: HEADERS.topic,
       partition: HEADERS.partition,

@@ -41,7 +41,7 @@ export class FailedRecords {
 
   /** How often the record has been through the retry topic. */
   static attempt(record: ConsumerRecord<unknown, unknown>): number {
-    return Number(record.header(HEADERS.attempt)?.toString() ?? 0)
+    return isPassedOn(record) ? 0 : Number(record.header(HEADERS.attempt)?.toString() ?? 0)
   }
 
   /** The wall clock time from which on a record of the retry topic may be handled. */
@@ -76,6 +76,7 @@ export class FailedRecords {
       error,
       attempt,
       groupId,
+      destination: topic,
       notBeforeMs: isRetry ? nowMs + retryTopicDelayMs : undefined,
     })
     await producer.send({ topic, key: record.keyBytes, value: record.valueBytes, headers })
@@ -87,8 +88,20 @@ export interface FailureDetails {
   /** How often the record has been sent to a retry topic. */
   readonly attempt: number
   readonly groupId: string | undefined
+  /** The retry topic or dead letter topic. */
+  readonly destination: string
   /** Only for a retry topic. */
   readonly notBeforeMs: number | undefined
+}
+
+/**
+ * Whether the record's headers of a failure were written for another topic. A handler that passes
+ * on all headers with its result, as for tracing, makes such records.
+ */
+export function isPassedOn(record: ConsumerRecord<unknown, unknown>): boolean {
+  const destination = record.header(HEADERS.destination)?.toString()
+  // MirrorMaker puts the alias of a cluster before the name.
+  return destination !== undefined && !`.${record.topic}`.endsWith(`.${destination}`)
 }
 
 /**
@@ -97,9 +110,14 @@ export interface FailureDetails {
  */
 export function failureHeaders(
   record: ConsumerRecord<unknown, unknown>,
-  { error, attempt, groupId, notBeforeMs }: FailureDetails,
+  { error, attempt, groupId, destination, notBeforeMs }: FailureDetails,
 ): OutgoingHeader[] {
-  const kept: OutgoingHeader[] = record.headers.filter((header) => !CHANGING.has(header.key))
+  const hasDueTime = record.header(HEADERS.notBefore) !== undefined
+  const isRetry = hasDueTime && !isPassedOn(record)
+  // The result of a retry that has succeeded is a new record, whereas a dead letter that is sent on
+  // is still the same.
+  const stale = hasDueTime && !isRetry ? ALL : CHANGING
+  const kept: OutgoingHeader[] = record.headers.filter((header) => !stale.has(header.key))
   if (!kept.some(({ key }) => key === HEADERS.topic)) kept.push(...originHeaders(record))
   // The origin that a record brings along may be that of an earlier life, and masks depend on the
   // topics that it has been in.
@@ -107,11 +125,11 @@ export function failureHeaders(
     ({ key, value }) =>
       (key === HEADERS.topic || key === HEADERS.errorTopic) && String(value) === record.topic,
   )
-  const isRetry = record.header(HEADERS.notBefore) !== undefined
   return [
     ...kept,
     ...(isNamed || isRetry ? [] : [{ key: HEADERS.errorTopic, value: record.topic }]),
     { key: HEADERS.attempt, value: `${attempt}` },
+    { key: HEADERS.destination, value: destination },
     ...(groupId === undefined ? [] : [{ key: HEADERS.group, value: groupId }]),
     ...errorHeaders(error).map(({ key, value }) => ({
       key,
@@ -137,6 +155,7 @@ function originHeaders(record: ConsumerRecord<unknown, unknown>): OutgoingHeader
 const CHANGING: ReadonlySet<string> = new Set([
   HEADERS.attempt,
   HEADERS.notBefore,
+  HEADERS.destination,
   HEADERS.group,
   HEADERS.error,
   HEADERS.errorName,
@@ -144,6 +163,7 @@ const CHANGING: ReadonlySet<string> = new Set([
   HEADERS.errorStack,
   HEADERS.stage,
 ])
+const ALL: ReadonlySet<string> = new Set(Object.values(HEADERS))
 
 function errorHeaders(thrown: unknown): { readonly key: string; readonly value: string }[] {
   const part = findCause(thrown, RecordDeserializationError)?.part

@@ -165,6 +165,7 @@ export const HEADERS = {
   errorStack: 'samsa-error-stack',
   stage: 'samsa-error-stage',
   errorTopic: 'samsa-error-topic',
+  destination: 'samsa-destination-topic',
 } as const
 
 /** Throws a TypeError. A count that is NaN, as from an unset variable, would start no handler. */

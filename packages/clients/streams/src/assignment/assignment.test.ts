@@ -216,6 +216,21 @@ test('a repartition topic is as wide as its input, or as the topic that it is jo
   assert.throws(() => layout({ narrow: 2, other: 2 }), /do not exist: wide/)
 })
 
+test('the topics that match a pattern are joined like named ones, and have one source', () => {
+  const builder = new StreamsBuilder()
+  const orders = builder.stream(/.*-orders/).toTable({ store: 'last-orders' })
+  const rekeyed = builder.stream('payments').selectKey((_, value) => value)
+  rekeyed.join(orders, (value) => value, { name: 'joined' })
+  builder.stream(/(eu|app)-.*/).to('copies')
+  const layout = (counts: Record<string, number>) =>
+    layOut(builder.build().plan('app', {}), new Map(Object.entries({ payments: 4, ...counts })))
+  const { partitions, tasks } = layout({ 'us-orders': 3, 'app-last-orders-changelog': 3 })
+  assert.equal(partitions.get('app-joined-repartition'), 3)
+  assert.ok(!tasks.some(({ inputs }) => inputs.some(({ topic }) => topic.endsWith('-changelog'))))
+  assert.throws(() => layout({ 'us-orders': 3, 'uk-orders': 2 }), /uk-orders has 2 and us-orders/)
+  assert.throws(() => layout({ 'eu-orders': 3 }), /eu-orders matches the patterns of two sources/)
+})
+
 test('subscriptions and assignments survive encoding, and damaged ones are rejected', () => {
   const inputs = [{ topic: 't', partition: 3 }]
   const subscription = {

@@ -38,22 +38,26 @@ export function inputTopics(
 /**
  * Derives the tasks and the sizes of the internal topics from the partition counts of the existing
  * topics. Throws a MissingSourceTopicError, or a TopologyError if joined topics are not
- * co-partitioned.
+ * co-partitioned or two patterns match one topic.
  */
 export function layOut(plan: TopologyPlan, existing: ReadonlyMap<string, number>): TaskLayout {
   const partitions = new Map([...existing].filter(([topic]) => !plan.repartitionTopics.has(topic)))
+  const ownChangelogs = plan.subtopologies
+    .flatMap(({ stores }) => stores)
+    .flatMap((store) => (store.isSourceChangelog ? [] : store.changelogTopic))
+  const candidates = [...partitions.keys()].filter((topic) => !ownChangelogs.includes(topic))
   const inputs = new Map(
-    plan.subtopologies.map((subtopology) => [
-      subtopology,
-      inputTopics(subtopology, [...partitions.keys()]),
-    ]),
+    plan.subtopologies.map((subtopology) => [subtopology, inputTopics(subtopology, candidates)]),
   )
+  checkOneSourceEach(plan, candidates)
   const missing = [...inputs.values()]
     .flat()
     .filter((topic) => !partitions.has(topic) && !plan.repartitionTopics.has(topic))
   if (missing.length > 0) throw new MissingSourceTopicError(missing)
   sizeRepartitionTopics(plan, inputs, partitions)
-  for (const group of plan.copartitionGroups) copartition(group, plan, partitions)
+  const matching = (topics: string | RegExp): string | string[] =>
+    topics instanceof RegExp ? candidates.filter((topic) => reads({ topics }, topic)) : topics
+  for (const group of plan.copartitionGroups) copartition(group.flatMap(matching), plan, partitions)
   const tasks = [...inputs].flatMap(([{ id, stores }, topics]) => {
     const count = Math.max(0, ...topics.map((topic) => partitions.get(topic) ?? 0))
     const changelogs = stores.flatMap(({ changelogTopic: topic, isSourceChangelog: isSource }) =>
@@ -70,6 +74,15 @@ export function layOut(plan: TopologyPlan, existing: ReadonlyMap<string, number>
     }))
   })
   return { tasks, partitions }
+}
+
+function checkOneSourceEach(plan: TopologyPlan, topics: readonly string[]): void {
+  const sources = plan.subtopologies.flatMap(sourcesOf)
+  for (const topic of topics)
+    if (sources.filter((source) => reads(source, topic)).length > 1)
+      throw new TopologyError(
+        `The topic ${topic} matches the patterns of two sources, and only one would get its records. Read it once, and split that stream`,
+      )
 }
 
 /**

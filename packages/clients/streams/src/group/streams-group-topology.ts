@@ -34,14 +34,15 @@ export function groupTopology({
       inputs.filter((topic) => !plan.repartitionTopics.has(topic)),
       inputs.filter(isRepartition),
     ]
-    const indexes = (topics: readonly string[], group: readonly string[]): number[] =>
+    const patterns = sourcesOf(subtopology).flatMap(({ topics }) =>
+      topics instanceof RegExp ? [topics] : [],
+    )
+    const indexes = (topics: readonly (string | RegExp)[], group: typeof topics): number[] =>
       topics.flatMap((topic, index) => (group.includes(topic) ? [index] : []))
     return {
       subtopologyId: String(subtopology.id),
       sourceTopics: sources,
-      sourceTopicRegex: sourcesOf(subtopology).flatMap(({ topics }) =>
-        topics instanceof RegExp ? [topics.source] : [],
-      ),
+      sourceTopicRegex: patterns.map(({ source }) => source),
       stateChangelogTopics: subtopology.stores
         .flatMap((store) => (store.isSourceChangelog ? [] : (store.changelogTopic ?? [])))
         .sort()
@@ -55,10 +56,10 @@ export function groupTopology({
         .sort(),
       repartitionSourceTopics: repartitions.map(describeTopic),
       copartitionGroups: plan.copartitionGroups
-        .filter((group) => group.some((topic) => inputs.includes(topic)))
+        .filter((group) => indexes([...inputs, ...patterns], group).length > 0)
         .map((group) => ({
           sourceTopics: indexes(sources, group),
-          sourceTopicRegex: [],
+          sourceTopicRegex: indexes(patterns, group),
           repartitionSourceTopics: indexes(repartitions, group),
         })),
     }

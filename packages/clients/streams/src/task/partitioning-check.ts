@@ -57,7 +57,7 @@ export class PartitioningCheck {
   private constructor(queue: RecordQueue, scope: TaskScope, input: CheckedInput) {
     const { plan } = input
     const group = plan.copartitionGroups.find((topics) => topics.includes(queue.topic))
-    const joined = group ?? [queue.topic]
+    const joined = group?.filter((topic) => typeof topic === 'string') ?? [queue.topic]
     this.#queue = queue
     this.#scope = scope
     this.#partitionCount = input.partitionCount

@@ -114,8 +114,8 @@ export interface TopologyPlan {
   readonly globalStores: readonly GlobalStore[]
   /** Each with its number of partitions, if the application has set one. */
   readonly repartitionTopics: ReadonlyMap<string, number | undefined>
-  /** The topics of a group must have the same number of partitions. */
-  readonly copartitionGroups: readonly (readonly string[])[]
+  /** The topics of a group, and all that match its patterns, need equal numbers of partitions. */
+  readonly copartitionGroups: readonly (readonly (string | RegExp)[])[]
 }
 
 /** The name of a store's own changelog, whether it has one or not. */

@@ -30,7 +30,7 @@ export function nodeGroups(blueprint: Blueprint): BlueprintNode[][] {
  * The groups of topics that need equal numbers of partitions. Throws a TopologyError if the
  * application has set different ones.
  */
-export function copartitionGroups(blueprint: Blueprint): string[][] {
+export function copartitionGroups(blueprint: Blueprint): (string | RegExp)[][] {
   const groups = joinOverlapping(
     blueprint.copartitioned.map((names) => inputTopics(blueprint, names)),
   ).map((topics) => [...topics])
@@ -105,7 +105,9 @@ export function planTopology(
     repartitionTopics: new Map(
       blueprint.repartitionTopics.entries().map(([topic, count]) => [fullName(topic), count]),
     ),
-    copartitionGroups: copartitionGroups(blueprint).map((topics) => topics.map(fullName)),
+    copartitionGroups: copartitionGroups(blueprint).map((topics) =>
+      topics.map((topic) => (topic instanceof RegExp ? topic : fullName(topic))),
+    ),
   }
 }
 
@@ -122,18 +124,18 @@ function feedNodes(
   return { source, processor }
 }
 
-function inputTopics(blueprint: Blueprint, names: readonly string[]): string[] {
+function inputTopics(blueprint: Blueprint, names: readonly string[]): (string | RegExp)[] {
   const upstream = new Set(names.map((name) => blueprint.node(name)))
   for (const node of upstream)
     for (const parent of node.parents) upstream.add(blueprint.node(parent))
-  return [...upstream].flatMap((node) =>
-    node.kind === 'source' && !(node.topics instanceof RegExp) ? node.topics : [],
+  return [...upstream].flatMap<string | RegExp>((node) =>
+    node.kind === 'source' ? node.topics : [],
   )
 }
 
 /** Unites the lists that share an item. The sets are in the order of their first lists. */
-function joinOverlapping(lists: readonly (readonly string[])[]): Set<string>[] {
-  const setOf = new Map<string, Set<string>>()
+function joinOverlapping<T>(lists: readonly (readonly T[])[]): Set<T>[] {
+  const setOf = new Map<T, Set<T>>()
   for (const list of lists) {
     const united = new Set(list.flatMap((item) => [...(setOf.get(item) ?? [item])]))
     for (const item of united) setOf.set(item, united)

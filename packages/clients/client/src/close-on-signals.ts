@@ -12,6 +12,8 @@ export interface Closeable {
 }
 
 const SIGNALS = ['SIGINT', 'SIGTERM'] as const
+/** Each call of `closeOnSignals` closes on its own, and the last one ends the process. */
+let closings = 0
 
 /**
  * Closes these one after another when the process receives SIGINT (Ctrl-C) or SIGTERM; then the
@@ -27,6 +29,7 @@ export function closeOnSignals(...closeables: readonly Closeable[]): Disposable 
   }
   const close = async (signal: NodeJS.Signals): Promise<void> => {
     stop()
+    closings++
     process.on('uncaughtException', survive)
     for (const closeable of closeables) {
       try {
@@ -37,7 +40,7 @@ export function closeOnSignals(...closeables: readonly Closeable[]): Disposable 
       }
     }
     process.off('uncaughtException', survive)
-    if (process.listenerCount(signal) === 0) process.kill(process.pid, signal)
+    if (--closings === 0 && process.listenerCount(signal) === 0) process.kill(process.pid, signal)
   }
   const heard = (signal: NodeJS.Signals): void => void close(signal)
   for (const signal of SIGNALS) process.on(signal, heard)

@@ -23,6 +23,7 @@ import type {
   OutputOf,
 } from './consumer/consumer-config.ts'
 import { Consumer } from './consumer/consumer.ts'
+import { clusterOfCaller, outsideHandlers } from './consumer/run/handler-scope.ts'
 import type { Data } from './producer/records/outgoing-record.ts'
 import { Producer } from './producer/producer.ts'
 import type { ProducerConfig } from './producer/producer-config.ts'
@@ -179,9 +180,18 @@ export class Kafka {
 
   /**
    * Closes all clients of this `Kafka`, as `await using` does. Consumers are closed first, because
-   * their handlers may still send records.
+   * their handlers may still send records. A call from a handler of one of them returns at once, and
+   * the clients close after the handler.
    */
   async close(): Promise<void> {
+    const closing = outsideHandlers(() => this.#close())
+    if (!isCalledByHandlerOf(this)) return await closing
+    closing.catch((error: unknown) =>
+      process.emitWarning(`Closing failed: ${String(error)}`, 'SamsaCloseWarning'),
+    )
+  }
+
+  async #close(): Promise<void> {
     const errors: unknown[] = []
     for (const kind of [Consumer, ShareConsumer, Producer, Admin]) {
       const clients = [...this.#clients.values()].filter((client) => client instanceof kind)
@@ -205,6 +215,7 @@ export class Kafka {
     )
     const client = make(cluster)
     this.#clients.set(cluster, client)
+    owners.set(cluster, this)
     return client
   }
 
@@ -232,4 +243,12 @@ function camelConfig(config: object): Record<string, unknown> {
       value === undefined ? [] : [[camelName(name), value]],
     ),
   )
+}
+
+const owners = new WeakMap<Cluster, Kafka>()
+
+/** Whether the current call comes from a running handler of one of its consumers. */
+export function isCalledByHandlerOf(kafka: Kafka): boolean {
+  const cluster = clusterOfCaller()
+  return cluster !== undefined && owners.get(cluster) === kafka
 }

@@ -82,6 +82,19 @@ test(
   },
 )
 
+test('of two calls of closeOnSignals, the slower one ends the process', { skip }, async () => {
+  await using broker = await startKafka({ topics: ['t'] })
+  await broker.produce('t', 'v')
+  const child = program(
+    broker.bootstrapServers,
+    'closeOnSignals(kafka); closeOnSignals({ close() {} })',
+  )
+  assert.ok(child.stdout)
+  await once(child.stdout, 'data')
+  assert.deepEqual(await ended(child, 'SIGTERM'), [null, 'SIGTERM'])
+  assert.deepEqual((await broker.groups.describe('g')).members, [])
+})
+
 test('closing a Kafka waits for a producer that is already closing', async () => {
   await using broker = await startKafka({ topics: ['t'] })
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers })

@@ -30,6 +30,7 @@ for (const [library, Client] of Object.entries({
         eachMessage: async ({ message }) => {
           stopped.resolve(consumer.stop())
           await turn()
+          await consumer.run({ eachMessage: async () => void finished.push('ignored') })
           await consumer.commitOffsets([{ topic, partition: 0, offset: '1' }])
           consumer.resume([{ topic }])
           consumer.pause([{ topic }])

@@ -51,6 +51,8 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
   #declared: Promise<unknown> | undefined
   readonly #closed = new AbortController()
   #closing: Promise<void> | undefined
+  /** Whether `stop` was called after `start`. */
+  #isStopped = false
 
   /** Throws a TypeError or a ConfigError if an option is invalid. */
   constructor(options: ApplicationOptions<Topics>) {
@@ -88,6 +90,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       topics: new TopicSetup(this.admin, options.createTopics ?? true, logger),
       headerNames,
       shutdownTimeoutMs: options.shutdownTimeoutMs ?? 10_000,
+      closed: this.#closed.signal,
       emit: (event) => this.#emit(event),
     }
     this.#inbox =
@@ -134,9 +137,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       )
     for (const other of this.#listeners.values()) {
       const shared =
-        other.groupId === groupId &&
-        partitions === undefined &&
-        topicNames.find((topic) => other.topicNames.includes(topic))
+        other.groupId === groupId && partitions === undefined && sharedTopic(settings, other)
       if (shared)
         throw new TypeError(
           `Listeners ${other.id} and ${id} would each get only a part of ${shared}: give one another groupId`,
@@ -196,6 +197,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
    * cluster is away; {@link close} ends that wait. If it rejects, the application is closed.
    */
   async start(): Promise<void> {
+    this.#isStopped = false
     try {
       await this.#waitForCluster(() => this.#start())
     } catch (error) {
@@ -252,12 +254,20 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
    * still works.
    */
   async stop(): Promise<void> {
+    this.#isStopped = true
     await Promise.all(this.listeners.map(async (listener) => await listener.stop()))
   }
 
-  /** Stops the listeners, sends the waiting records and closes all connections. */
+  /**
+   * Stops the listeners, sends the waiting records and closes all connections. A call from a handler
+   * returns at once, and the application closes after the handler.
+   */
   async close(): Promise<void> {
-    await (this.#closing ??= this.#close())
+    const closing = (this.#closing ??= toolkit.outsideHandlers(() => this.#close()))
+    if (!toolkit.isCalledByHandlerOf(this.kafka)) return await closing
+    closing.catch((error: unknown) =>
+      this.#environment.logger.error(`The application cannot close: ${messageOf(error)}`),
+    )
   }
 
   /** Calls {@link close} at the end of an `await using` block. */
@@ -269,7 +279,8 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     await this.#declareTopics()
     await this.#inbox?.open()
     await this.#environment.producers.recover(this.admin)
-    if (this.#closing !== undefined) throw new Error('The application is closed')
+    this.#closed.signal.throwIfAborted()
+    if (this.#isStopped) return
     await Promise.all(
       [...this.#listeners].flatMap(([listener, { autoStart }]) =>
         autoStart === false ? [] : [listener.start()],
@@ -317,6 +328,16 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       }
     }
   }
+}
+
+function sharedTopic(one: ListenerSettings, other: ListenerSettings): string | undefined {
+  const reads = ({ topics, topicNames }: ListenerSettings, topic: string): boolean =>
+    topics instanceof RegExp ? topic.search(topics) >= 0 : topicNames.includes(topic)
+  if (one.topics instanceof RegExp && String(one.topics) === String(other.topics))
+    return String(one.topics)
+  return [...one.topicNames, ...other.topicNames].find(
+    (topic) => reads(one, topic) && reads(other, topic),
+  )
 }
 
 function kindOf({ shareGroup, partitions }: ListenerSettings): string {

@@ -234,9 +234,11 @@ export class Deliveries {
     if (!(topics instanceof RegExp)) return writer === undefined || writer === groupId
     if (writer === undefined || toolkit.isPassedOn(record)) return true
     if (writer !== groupId) {
-      // The headers alone do not tell, because a handler may pass them on with its result.
-      const original = /^(.+)-(?:dlt|retry(?:-\d+)?)$/.exec(record.topic)?.[1]
-      const isCopy = original === record.header(retryHeaders.topic)?.toString()
+      const original = record.header(retryHeaders.topic)?.toString()
+      // Without a destination, only the topic's name tells a copy from a handler's result.
+      const isCopy =
+        record.header(retryHeaders.destination) !== undefined ||
+        original === /^(.+)-(?:dlt|retry(?:-\d+)?)$/.exec(record.topic)?.[1]
       return original === undefined || !isCopy || original.search(topics) < 0
     }
     if (typeof deadLetterTopic === 'string') return record.topic !== deadLetterTopic

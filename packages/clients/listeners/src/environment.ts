@@ -18,5 +18,7 @@ export interface Environment {
   readonly topics: TopicSetup
   readonly headerNames: HeaderNames
   readonly shutdownTimeoutMs: number
+  /** Aborted when the application begins to close. */
+  readonly closed: AbortSignal
   emit(event: ListenerEvent): void
 }

@@ -234,6 +234,7 @@ function findProblem(settings: ListenerSettings): string | undefined {
     ackMode = 'time',
     orderedBy = 'partition',
     retries = 0,
+    retryBackoff,
     consumer = {},
   } = settings
   if ((topics === undefined) === (partitions === undefined))
@@ -255,6 +256,8 @@ function findProblem(settings: ListenerSettings): string | undefined {
       return `${name} must be a whole number of 1 or more, not ${value}`
   }
   if (!(retries >= 0)) return `retries must be 0 or more, not ${retries}`
+  if (retryBackoff !== undefined && !(retryBackoff.firstMs >= 0 && retryBackoff.largestMs >= 0))
+    return 'retryBackoff needs firstMs and largestMs of 0 or more'
   for (const name of ['filter', 'isRetriable'] as const)
     if (types.isAsyncFunction(settings[name]))
       return `${name} must not be async, since a promise always counts as true`

@@ -70,9 +70,10 @@ export class Listener {
 
   /**
    * Creates the retry topics and starts the consumers. It does not wait for their partitions;
-   * `KafkaApplication.ready` does.
+   * `KafkaApplication.ready` does. Rejects if the application is closed.
    */
   async start(): Promise<void> {
+    this.#runtime.environment.closed.throwIfAborted()
     const starting: Promise<void> = (this.#starting ??= this.#start(
       () => this.#starting === starting,
     ))

@@ -291,6 +291,7 @@ test('invalid options are rejected with the name of the listener', async (t) => 
   rejected({ consumer: { 'enable.auto.commit': false } }, /use ackMode/)
   rejected({ deadLetterTopic: 'orders' }, /reads its own dead letter topic/)
   rejected({ transactional: 'true' }, /transactional must be true or false, not the text 'true'/)
+  rejected({ retryBackoff: { initialMs: 1, maxMs: 2 } }, /needs firstMs and largestMs/)
   rejected({ filter: async () => false }, /filter must not be async/)
   rejected({ deadLetterTopic: true }, /deadLetterTopic must be a name, a function or false/)
   rejected({ deadLetterTopic: 'dead letters' }, /dead letter topic cannot be created/)

@@ -78,3 +78,20 @@ test('a request within a request has only its own address', async (t) => {
   const headers = new Map([['trace', 'a']]) as never
   await assert.rejects(app.template.send({ topic: 'prices', value: 1, headers }), /headers needs/)
 })
+
+test('two groups with one pattern do not pass a dead letter back and forth', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['shop.in', 'shop.dead'] })
+  const app = application()
+  const groups = ['billing', 'mail']
+  for (const groupId of groups)
+    app.listen({ id: groupId, groupId, topics: /^shop\./, deadLetterTopic: 'shop.dead' }, () => 0)
+  assert.throws(
+    () => app.listen({ groupId: 'mail', topics: 'shop.in' }, () => 0),
+    /would each get only a part of shop.in/,
+  )
+  await app.start()
+  await kafka.produce('shop.in', '{broken')
+  await kafka.records('shop.dead', { atLeast: 2 })
+  for (const groupId of groups) await kafka.groups.caughtUp(groupId, 'shop.dead')
+  assert.equal((await kafka.records('shop.dead')).length, 2)
+})

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks'
 import { Module } from '@nestjs/common'
 import type { OnApplicationBootstrap, OnModuleDestroy } from '@nestjs/common'
 import {
@@ -19,6 +20,8 @@ class ListenerRunner implements OnApplicationBootstrap, OnModuleDestroy {
   readonly #discovery: DiscoveryService
   readonly #services: NestServices
   readonly #applications = new Map<string | undefined, KafkaApplication>()
+  /** If a handler closes Nest's application, `stop` would otherwise not wait for it. */
+  readonly #outsideHandlers = AsyncLocalStorage.snapshot()
   #started: Promise<void> | undefined
 
   constructor(
@@ -41,9 +44,8 @@ class ListenerRunner implements OnApplicationBootstrap, OnModuleDestroy {
   }
 
   async onModuleDestroy(): Promise<void> {
-    await Promise.all(
-      [...this.#applications.values()].map(async (application) => await application.stop()),
-    )
+    const applications = [...this.#applications.values()]
+    await this.#outsideHandlers(() => Promise.all(applications.map((each) => each.stop())))
   }
 
   async #start(): Promise<void> {

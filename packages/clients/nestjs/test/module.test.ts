@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   Catch,
   Controller,
@@ -330,4 +331,24 @@ test('the compiler checks the method against the schema, the topic map and batch
   mapped({}, 'method', on<string>())
   // @ts-expect-error -- A batch is an array.
   KafkaListener({ topics: 'orders', batch: true })({}, 'method', on<Date>())
+})
+
+test('a handler that closes the application finishes before the other modules end', async (t) => {
+  const events: string[] = []
+  const closed = Promise.withResolvers<void>()
+  class Orders {
+    async placed(): Promise<void> {
+      closed.resolve(app.close())
+      await sleep(50)
+      events.push('handled')
+    }
+    onModuleDestroy(): void {
+      events.push('destroyed')
+    }
+  }
+  decorate(Orders, 'placed', KafkaListener({ topics: 'orders' }))
+  const app = await start(t, ['orders'], { providers: [Orders] })
+  await app.get(KafkaTester).broker.produce('orders', '1')
+  await closed.promise
+  assert.deepEqual(events, ['handled', 'destroyed'])
 })

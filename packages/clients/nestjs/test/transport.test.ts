@@ -183,3 +183,21 @@ test('a request can have other names for its headers', async (t) => {
   const [reply] = await broker.records('replies', { atLeast: 1 })
   assert.deepEqual([reply?.partition, reply?.headers['id']], [7, 'a'])
 })
+
+test('a server that is closed while it subscribes leaves no member', async () => {
+  await using broker = await startKafka({ topics: ['sold'] })
+  const closed = Promise.withResolvers<void>()
+  class Closed extends SamsaServerKafka {
+    override bindEvents(...parameters: Parameters<ServerKafka['bindEvents']>): Promise<void> {
+      closed.resolve(this.close())
+      return super.bindEvents(...parameters)
+    }
+  }
+  const server = new Closed({
+    client: { brokers: [broker.bootstrapServers], logLevel: 0 },
+    consumer: { groupId: 'g' },
+  })
+  server.addHandler('sold', async () => undefined, true)
+  await Promise.all([server.listen(() => undefined), closed.promise])
+  assert.deepEqual((await broker.groups.describe('g-server')).members, [])
+})

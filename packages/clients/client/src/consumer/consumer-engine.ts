@@ -390,6 +390,8 @@ export class ConsumerEngine {
     const restMs = Math.max(whole.rest.timeoutMs, Math.min(timeoutMs, LAST_COMMIT_MS))
     const deadline = new Deadline(clock, { timeoutMs: restMs, signal })
     await this.#release(operation, deadline)
+    // Only after the last commit, since a handler may return as if it had finished.
+    this.currentRun.records?.abandon()
     this.#ignoreMetadata()
     await deadline.allow(this.fetcher.close())
   }

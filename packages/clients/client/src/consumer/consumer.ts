@@ -40,7 +40,8 @@ import type { ReaderQueues } from './fetch/reader-queues.ts'
 import type { RecordSlice } from './fetch/record-slice.ts'
 import { RecordStream } from './records/record-stream.ts'
 import type { StreamOptions } from './records/record-stream.ts'
-import { isCalledByHandler, runConsumer } from './run/run.ts'
+import { isCalledByHandler } from './run/handler-scope.ts'
+import { runConsumer } from './run/run.ts'
 import type { ConsumerRun, RunOptions } from './run/run.ts'
 
 const POLL_TIMEOUT_MS = 1000

@@ -16,6 +16,8 @@ export interface RunningRecords {
   sought(partition: TopicPartition): void
   /** The application has resumed partitions. */
   resumed(): void
+  /** The consumer has closed without waiting any longer for the handlers. */
+  abandon(): void
 }
 
 /**

@@ -200,7 +200,7 @@ class KafkaJsConsumer implements Consumer {
   /** Resolves when the consumer has joined its group. */
   async run(config?: ConsumerRunConfig): Promise<void> {
     const settings = runSettings(config ?? {})
-    if (this.#isStarted) {
+    if (this.#isStarted || (this.#stopping !== undefined && this.#run !== undefined)) {
       this.#logger.warn('consumer#run was called, but the consumer is already running', {
         groupId: this.#settings.groupId,
       })

@@ -54,6 +54,7 @@ export class SamsaServerKafka extends ServerKafka {
   readonly #allowedReplyTopics: readonly string[] | undefined
   readonly #headerNames: ReplyHeaderNames | undefined
   #starting: AbortController | undefined
+  #binding: Promise<void> | undefined
 
   /**
    * `allowedReplyTopics` are the topics that a request may name; by default all but internal ones.
@@ -100,6 +101,16 @@ export class SamsaServerKafka extends ServerKafka {
   override async close(): Promise<void> {
     this.#starting?.abort(new Error('The server was closed before it had started'))
     await super.close()
+    await this.#binding?.catch(() => undefined)
+  }
+
+  /** @internal Nest runs the consumer even if `close` has disconnected it in the meantime. */
+  override async bindEvents(consumer: Parameters<ServerKafka['bindEvents']>[0]): Promise<void> {
+    const signal = this.#starting?.signal
+    this.#binding = super.bindEvents(consumer).finally(async () => {
+      if (signal?.aborted === true) await consumer.disconnect()
+    })
+    await this.#binding
   }
 
   /** @internal */

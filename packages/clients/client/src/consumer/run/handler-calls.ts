@@ -108,6 +108,8 @@ export class HandlerCalls<K, V> {
   ): Promise<boolean> {
     const { source } = lane
     if (source.abort.signal.aborted || hasLeft(source, error)) return false
+    // The handler may have given the signal of the run to its own calls.
+    if (this.#options.signal?.aborted === true) return false
     if (this.#options.recover !== undefined) {
       await this.#options.recover(error, work, this.#host.createContext(lane, attempt))
       this.#complete(work, source)

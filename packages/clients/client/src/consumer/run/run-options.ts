@@ -8,8 +8,9 @@ export interface RecordContext {
   /** 0 for the first attempt; increases with every retry. */
   readonly attempt: number
   /**
-   * Aborted when the partition is revoked or the run has stopped. The outcome of the handler is
-   * then ignored.
+   * Aborted when the run has given up the partition. A rebalance and a stop first wait for running
+   * handlers, so it only interrupts deferred work, and a handler that outlasts the timeout of
+   * `close`. Its outcome is then ignored.
    */
   readonly signal: AbortSignal
   /**

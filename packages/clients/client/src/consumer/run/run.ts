@@ -1,4 +1,3 @@
-import { AsyncLocalStorage } from 'node:async_hooks'
 import { sleep, unlessAborted } from '@samsa/ports'
 import { inMicrotask, messageOf, murmur2 } from '@samsa/stdx'
 import { partitionKey } from '../../topic-partition.ts'
@@ -17,6 +16,7 @@ import { isTracingPending, loadTracing } from '../../tracing.ts'
 import { RebalanceInProgressError } from '../consumer-errors.ts'
 import { LAST_COMMIT_MS } from '../positions/commits.ts'
 import { HandlerCalls, hasLeft } from './handler-calls.ts'
+import { asHandlerOf, isCalledByHandler } from './handler-scope.ts'
 import { WorkSource } from './lane.ts'
 import type { Work, Lane, RunLoad } from './lane.ts'
 import { checkRunOptions } from './run-options.ts'
@@ -47,17 +47,6 @@ export function runConsumer<K, V>(
     if (!isCalledByHandler(engine)) await finished
   }
   return { finished, stop, [Symbol.asyncDispose]: stop }
-}
-
-/** The engine whose handler is running, also in the asynchronous calls of the handler. */
-const insideOf = new AsyncLocalStorage<ConsumerEngine>()
-
-/**
- * Whether the current call comes from a handler of this consumer. Such a call must not wait for the
- * end of the handler.
- */
-export function isCalledByHandler(engine: ConsumerEngine): boolean {
-  return insideOf.getStore() === engine
 }
 
 class Runner<K, V> implements RunningRecords, ReaderQueues {
@@ -263,7 +252,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
       }
       lane.isBusy = true
       this.#busyHandlers++
-      void insideOf.run(this.#engine, () => this.#work(lane))
+      void asHandlerOf(this.#engine, () => this.#work(lane))
     }
   }
 
@@ -428,6 +417,10 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     this.#paused.clear()
     // No handler runs within the application's call.
     inMicrotask(() => this.#dispatch())
+  }
+
+  abandon(): void {
+    for (const source of this.#sources.values()) source.abort.abort()
   }
 
   async #idle(sources: readonly WorkSource<K, V>[]): Promise<void> {

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fixture } from './fixture.ts'
+
+test('an application that a handler closes lets it finish, and a later close waits', async (t) => {
+  const { kafka, application, committed } = await fixture(t, { topics: ['orders', 'paid'] })
+  await kafka.produce('orders', '1')
+  const app = application()
+  const called = Promise.withResolvers<void>()
+  app.listen({ topics: 'orders' }, async ({ value }) => {
+    await app.close()
+    called.resolve()
+    await sleep(50)
+    await app.template.send({ topic: 'paid', value })
+  })
+  await app.start()
+  await called.promise
+  await app.close()
+  assert.deepEqual([(await kafka.records('paid')).length, await committed()], [1, 1])
+})
+
+test('a stop during the start holds, and no listener starts after the close', async (t) => {
+  const app = (await fixture(t)).application()
+  const listener = app.listen({ topics: 'orders' }, () => undefined)
+  await Promise.all([app.start(), app.stop()])
+  assert.equal(listener.status().state, 'stopped')
+  await app.start()
+  await app.ready()
+  assert.equal(listener.status().state, 'running')
+  await app.close()
+  await assert.rejects(listener.start(), /The application is closed/)
+})

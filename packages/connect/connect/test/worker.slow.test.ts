@@ -38,6 +38,8 @@ test('sinks', async (t) => {
                 records.map(({ value, offset, headers }) => [value, offset, headers[0]?.value]),
               ),
             )
+            // A plugin in plain JavaScript may drain its list.
+            Object.assign(records, { length: 0 })
             timeout(1)
             requestCommit()
             if (isDown) throw new RetriableError('down')

@@ -1,7 +1,7 @@
 import type { Awaitable } from '../api/connector.ts'
 import type { SinkTaskContext } from '../api/sink.ts'
 import { ConnectError } from '../data/errors.ts'
-import type { Header, SinkRecord } from '../data/record.ts'
+import type { SinkRecord } from '../data/record.ts'
 import type { SchemaAndValue } from '../data/value.ts'
 import { createDeadLetters, positionOf } from './dead-letters.ts'
 import type { ConsumedRecord, OpenDeadLetters } from './dead-letters.ts'
@@ -33,8 +33,6 @@ export interface SinkPipeline {
 type Draft = { -readonly [K in keyof SinkRecord]: SinkRecord[K] } & {
   readonly consumed?: ConsumedRecord | undefined
 }
-
-const NO_HEADERS: readonly Header[] = []
 
 /**
  * Builds the converters, transforms and dead-letter queue of a sink task. Throws ConfigException.
@@ -97,7 +95,7 @@ export async function sinkPipeline(
         key: null,
         valueSchema: null,
         value: null,
-        headers: NO_HEADERS,
+        headers: [],
         originalTopic: topic,
         originalPartition: partition,
         consumed: reports ? consumed : undefined,

@@ -93,7 +93,7 @@ class SinkRunner implements Runner, SinkCalls {
     }
     this.#counters['sink-record-read-total'] += packed.count
     try {
-      await this.#watch(this.#puts.time(() => this.#task.put(records)))
+      await this.#watch(this.#puts.time(() => this.#task.put([...records])))
     } catch (error) {
       if (error instanceof RetriableError)
         warning('put', `The task tries again to write: ${error.message}`)

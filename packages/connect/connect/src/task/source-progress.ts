@@ -81,7 +81,10 @@ export function lastOffsets(records: readonly SourceRecord[]): SourceOffset[] {
     if (partition === previous || offset === undefined || found.has(partition)) continue
     checkPosition(partition)
     checkPosition(offset)
-    found.set(partition, { partition, offset: offset && { ...offset } })
+    found.set(partition, {
+      partition: partition && { ...partition },
+      offset: offset && { ...offset },
+    })
     previous = partition
   }
   return [...found.values()].reverse()

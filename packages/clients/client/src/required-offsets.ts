@@ -1,3 +1,4 @@
+import type { TopicPartitionOffset } from './consumer/offset-and-metadata.ts'
 import { partitionName } from '@samsa/stdx'
 import { shown } from './shown.ts'
 import type { TopicPartition } from './topic-partition.ts'
@@ -32,4 +33,16 @@ export function requireOffsets<Field extends string>(
   throw new TypeError(
     `${call} needs an integer in '${field}' for ${partitionName(wrong)}, not ${shown(wrong[field])}`,
   )
+}
+
+/** A commit may wait for earlier ones, while the program changes its objects. */
+export function copyOffset(given: TopicPartitionOffset): TopicPartitionOffset {
+  const { topic, partition, offset, leaderEpoch, metadata } = given
+  return {
+    topic,
+    partition,
+    offset,
+    ...(leaderEpoch !== undefined && { leaderEpoch }),
+    ...(metadata !== undefined && { metadata }),
+  }
 }

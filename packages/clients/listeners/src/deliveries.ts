@@ -139,6 +139,7 @@ export class Deliveries {
     const { gate, policy, counts } = this.#runtime
     // The last is the next.
     const calls = [whole]
+    let isFirst = whole.failed === undefined
     for (let call = calls.pop(); call !== undefined; call = calls.pop()) {
       const [first] = call.records
       if (first === undefined) continue
@@ -148,6 +149,8 @@ export class Deliveries {
         // all of them.
         if (call.records !== whole.records) await run.wait(0)
         while (gate.holds(topic, first.partition)) await run.wait(gate.opened)
+        if (!isFirst) for (const record of call.records) toolkit.reread(record)
+        isFirst = false
         calls.push(...(await this.#call(call, topic, run)).reverse())
         continue
       }

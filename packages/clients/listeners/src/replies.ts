@@ -148,6 +148,7 @@ export class ReplyInbox {
   readonly #closing = new AbortController()
   #consumer: Consumer<unknown, unknown> | undefined
   #partition: Promise<number> | undefined
+  #openPartition: number | undefined
 
   constructor(environment: Environment, topic: string) {
     this.#environment = environment
@@ -181,7 +182,8 @@ export class ReplyInbox {
     this.#waiting.set(id, (reply) => replies.push(reply) >= count && resolve())
     let isSent = false
     const request = async (): Promise<void> => {
-      const partition = await this.open()
+      // Without a wait, the request is serialized before its caller can change it.
+      const partition = this.#openPartition ?? (await this.open())
       if (!this.#waiting.has(id)) return
       const headers = [
         { key: headerNames.correlationId, value: id },
@@ -228,7 +230,7 @@ export class ReplyInbox {
     const [offset = 0] = (await consumer.endOffsets([place])).values()
     consumer.assign([{ ...place, offset }])
     void this.#read(consumer)
-    return place.partition
+    return (this.#openPartition = place.partition)
   }
 
   async #read(consumer: Consumer<unknown, unknown>): Promise<void> {

@@ -10,7 +10,7 @@ import type {
 import { Deadline, within } from '../deadline.ts'
 import { KafkaTimeoutError } from '../kafka-client-error.ts'
 import type { PartitionMetadata } from '../metadata-cache.ts'
-import { requireOffsets } from '../required-offsets.ts'
+import { copyOffset, requireOffsets } from '../required-offsets.ts'
 import type { OperationOptions } from '../retry.ts'
 import {
   TransactionAbortedError,
@@ -417,7 +417,7 @@ export class Producer<K = Data, V = Data> {
   ): Promise<void> {
     requireOffsets('sendOffsets()', offsets, 'offset')
     await this.#transactional('sendOffsets').sendOffsets(
-      { offsets, group },
+      { offsets: offsets.map(copyOffset), group },
       this.#deadline(options),
     )
   }

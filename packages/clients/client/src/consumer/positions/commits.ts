@@ -2,7 +2,7 @@ import type { Clock, Timer, Wakeup } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { Deadline } from '../../deadline.ts'
 import type { GroupOffsets } from '../../group/group-offsets.ts'
-import { requireOffsets } from '../../required-offsets.ts'
+import { copyOffset, requireOffsets } from '../../required-offsets.ts'
 import { mayPass } from '../../retry.ts'
 import type { OperationOptions } from '../../retry.ts'
 import { partitionKey } from '../../topic-partition.ts'
@@ -123,7 +123,7 @@ export class Commits {
   finish(offsets: readonly TopicPartitionOffset[] | undefined): readonly TopicPartitionOffset[] {
     if (offsets !== undefined) {
       requireOffsets('A commit', offsets, 'offset')
-      const current = this.withoutReplaced(offsets)
+      const current = this.withoutReplaced(offsets).map(copyOffset)
       for (const { topic, partition, offset } of current)
         this.#subscription.state(topic, partition)?.finishBefore(offset)
       return current

@@ -1,4 +1,5 @@
 import { readRecordHeaders } from '@samsa/protocol'
+import { printDefaults, restoreDefaults } from '@samsa/values'
 import { bindSchemaHeaders } from '../../schema-headers.ts'
 import type { RecordCursor, RecordHeader, TimestampType } from '@samsa/protocol'
 import { RecordDeserializationError } from './deserializer.ts'
@@ -131,8 +132,7 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
    * key or value.
    */
   get headers(): readonly RecordHeader[] {
-    const headers = this.#readHeaders()
-    return this.#headerCount === 0 ? headers : bindSchemaHeaders(headers, this)
+    return this.#headerCount === 0 ? [] : bindSchemaHeaders(this.#readHeaders(), this)
   }
 
   #readHeaders(): readonly RecordHeader[] {
@@ -164,6 +164,17 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
     }
   }
 
+  /** @internal See {@link reread}. */
+  static reread<K, V>(record: ConsumerRecord<K, V>): void {
+    const { keyDeserializer, valueDeserializer } = record.#origin
+    record.#cachedKey = pristine(record.#cachedKey, () =>
+      record.#read(record.keyBytes, keyDeserializer, 'key'),
+    )
+    record.#cachedValue = pristine(record.#cachedValue, () =>
+      record.#read(record.valueBytes, valueDeserializer, 'value'),
+    )
+  }
+
   #read(bytes: Buffer | null, deserializer: Deserializer<K>, part: 'key'): K
   #read(bytes: Buffer | null, deserializer: Deserializer<V> | undefined, part: 'value'): V
   #read(bytes: Buffer | null, deserializer: Deserializer<K> | undefined, part: 'key'): K
@@ -182,6 +193,23 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
     } catch (error) {
       throw new RecordDeserializationError(this, part, error)
     }
+  }
+}
+
+/** Before the record is delivered again: undoes what a handler has changed in its key or value. */
+export function reread(record: ConsumerRecord<unknown, unknown>): void {
+  ConsumerRecord.reread(record)
+}
+
+/** A default that a validator has computed, such as an id, stays the same. */
+function pristine<T>(used: T | undefined, read: () => T): T | undefined {
+  if (typeof used !== 'object' || used === null) return used
+  try {
+    const defaults = printDefaults(used)
+    return defaults === undefined ? read() : (restoreDefaults(read(), defaults) as T)
+  } catch {
+    // What the deserializer had loaded may have expired. That must not make a dead letter.
+    return used
   }
 }
 

@@ -2,6 +2,7 @@ import { backoffMs, retry } from '@samsa/ports'
 import { isThenable, messageOf } from '@samsa/stdx'
 import { failsAnyRecord, isOutage } from '../../outage.ts'
 import type { ConsumerEngine } from '../consumer-engine.ts'
+import { reread } from '../records/consumer-record.ts'
 import type { ConsumerRecord } from '../records/consumer-record.ts'
 import { PartitionRecords } from '../records/consumer-records.ts'
 import { isProcessWatched, traceProcess } from '../receive-tracing.ts'
@@ -116,6 +117,7 @@ export class HandlerCalls<K, V> {
       return true
     }
     const record = work instanceof PartitionRecords ? undefined : work
+    if (record !== undefined) reread(record)
     const isRetriable = isWorthRetry(error, this.#options.isRetriable)
     if (isRetriable && failsAnyRecord(error)) {
       this.#options.onError?.(error, record, 'retry')

@@ -7,7 +7,7 @@ import type { PendingBatch } from '../delivery.ts'
 import type { ProducerTopics } from '../producer-topics.ts'
 import type { RecordAppender } from '../record-appender.ts'
 import { toBytes } from '../records/outgoing-record.ts'
-import type { BatchRecord, ProducerRecord } from '../records/outgoing-record.ts'
+import type { BatchRecord, OutgoingHeader, ProducerRecord } from '../records/outgoing-record.ts'
 import { checkPartition, checkRecord } from '../records/record-checks.ts'
 import type { RecordMetadata } from '../records/record-metadata.ts'
 import type { RecordSerializers, SerializedRecord } from '../records/record-serializers.ts'
@@ -60,6 +60,8 @@ export abstract class SendCall {
     }
   }
 
+  /** The call must wait, and its caller may reuse what it has passed. */
+  abstract detach(): void
   abstract estimateBytes(): number
   protected abstract steps(): Steps
   protected abstract reject(error: Error): void
@@ -91,8 +93,8 @@ export abstract class SendCall {
 }
 
 export class RecordCall extends SendCall {
-  readonly #record: AnyRecord
-  readonly #serialized: SerializedRecord | Promise<SerializedRecord> | undefined
+  #record: AnyRecord
+  #serialized: SerializedRecord | Promise<SerializedRecord> | undefined
   readonly outcome = Promise.withResolvers<RecordMetadata>()
 
   /** Calls the serializers at once, because the caller may change its objects during a wait. */
@@ -104,16 +106,32 @@ export class RecordCall extends SendCall {
     if (this.#serialized instanceof Promise) this.#serialized.catch(() => undefined)
   }
 
+  detach(): void {
+    const { partition, timestampMs, key, value, headers } = this.#record
+    const made = this.#serialized
+    const record = { partition, timestampMs, key, value } as AnyRecord
+    this.#record =
+      made === undefined
+        ? { ...record, key: copied(key), value: copied(value), headers: copiedHeaders(headers) }
+        : record
+    if (!Array.isArray(made)) return
+    // A serializer may return the caller's bytes.
+    const own = (bytes: Uint8Array | null, given: unknown): Uint8Array | null =>
+      bytes === given ? copied(bytes) : bytes
+    this.#serialized = [own(made[0], key), own(made[1], value), copiedHeaders(made[2])]
+  }
+
   estimateBytes(): number {
     return estimateBytes(Array.isArray(this.#serialized) ? this.#serialized : this.#record)
   }
 
   protected *steps(): Steps {
-    const { appender, clock } = this.context
-    const record = this.#record
-    const topic = yield* this.loadTopic(record.partition)
-    const [key, value, headers] = yield* awaited(this.#serialized ?? this.serialize(record))
+    const { appender, clock, serializers } = this.context
+    const topic = yield* this.loadTopic(this.#record.partition)
+    if (this.#serialized instanceof Promise) this.#serialized = yield* awaited(this.#serialized)
     while (!this.hasRoom) yield 'room'
+    const record = this.#record
+    const [key, value, headers] = this.#serialized ?? serializers.serializeNow(this.topic, record)
     const timestampMs = record.timestampMs ?? clock.nowMs()
     const delivery = new PendingSend(timestampMs, this.outcome.resolve, this.outcome.reject)
     appender.add(topic, record, key, value, timestampMs, appender.turn(topic), delivery, headers)
@@ -143,6 +161,9 @@ export class BatchCall extends SendCall {
     this.#largestPartition = largestPartition
     this.#delivery = delivery
   }
+
+  /** A batch may be larger than the memory, so it is read as there is room. */
+  detach(): void {}
 
   estimateBytes(): number {
     return estimateBytes(this.#records)
@@ -183,6 +204,17 @@ export class BatchCall extends SendCall {
   protected reject(error: Error): void {
     this.#delivery.complete(error)
   }
+}
+
+function copied<T>(part: T): T | Uint8Array {
+  return ArrayBuffer.isView(part)
+    ? Buffer.from(new Uint8Array(part.buffer, part.byteOffset, part.byteLength))
+    : part
+}
+
+/** Their bytes are not copied, since those of a schema id are marked. */
+function copiedHeaders(headers: readonly OutgoingHeader[] | undefined): OutgoingHeader[] {
+  return headers?.map(({ key, value }) => ({ key, value })) ?? []
 }
 
 function* awaited(made: SerializedRecord | Promise<SerializedRecord>): Steps<SerializedRecord> {

@@ -109,6 +109,7 @@ export class SendQueue implements LineOwner {
   }
 
   #add(call: SendCall, wait: Wait | 'turn', { timeoutMs }: OperationOptions): void {
+    call.detach()
     // One huge call must leave room for others.
     call.queuedBytes = Math.min(CALL_BYTES + call.estimateBytes(), this.#limitBytes / 2)
     this.#bytes += call.queuedBytes

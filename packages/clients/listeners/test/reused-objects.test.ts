@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict'
+import { randomUUID } from 'node:crypto'
+import { test } from 'node:test'
+import { z } from 'zod'
+import { fixture } from './fixture.ts'
+
+const schema = z.object({ id: z.string().default(randomUUID), cents: z.number() })
+
+for (const batch of [false, true])
+  test(`a retry has the first value with its defaults, with batch: ${batch}`, async (t) => {
+    const { kafka, application } = await fixture(t)
+    await kafka.produce('orders', '{"cents":400}')
+    const app = application()
+    const seen = new Set<string>()
+    app.listen({ topics: 'orders', schema, batch } as never, (input: unknown) => {
+      for (const { value } of [input].flat() as { value: z.output<typeof schema> }[])
+        seen.add(`${(value.cents += 50)} ${value.id}`)
+      throw new Error('the bank is closed')
+    })
+    await app.start()
+    await kafka.groups.caughtUp('shop', 'orders')
+    assert.match([...seen].join(), /^450 [-\da-f]{36}$/)
+  })
+
+test('requests with one object have the values that it had', async (t) => {
+  const { application } = await fixture(t, { topics: ['orders', 'replies'] })
+  const app = application({ replyTopic: 'replies' })
+  app.listen({ topics: 'orders', replyTo: true }, ({ value }) => value)
+  await app.start()
+  const value = { n: 0 }
+  const replies = [1, 2].map((n) =>
+    app.template.request({ topic: 'orders', value: Object.assign(value, { n }) }),
+  )
+  assert.deepEqual(
+    (await Promise.all(replies)).map((reply) => reply.value),
+    [{ n: 1 }, { n: 2 }],
+  )
+})

@@ -65,3 +65,22 @@ test('a retry has the value and the headers that the record had', async () => {
     [450, 1],
   ])
 })
+
+test('the handle of a transaction that has ended does not write into the next', async () => {
+  await broker.createTopic('paid')
+  const producer = kafka.producer({ transactionalId: 'pay' })
+  const ended = await producer.transaction(async (transaction) => transaction)
+  await producer.transaction(async () => {
+    await assert.rejects(ended.send({ topic: 'paid', value: 'late' }), /has already ended/)
+  })
+  const withoutOffsets = producer.transaction(async ({ send, sendOffsets }) => {
+    await send({ topic: 'paid', value: 'half' })
+    void sendOffsets([{ topic: 'orders' }] as never, {
+      groupId: 'g',
+      generationId: -1,
+      memberId: '',
+    })
+  })
+  await assert.rejects(withoutOffsets, TypeError)
+  assert.deepEqual(await broker.records('paid', { isolation: 'read_committed' }), [])
+})

@@ -184,15 +184,20 @@ export class Deliveries {
     const attempt = policy.attempt(call.round, call.retries)
     const manual = this.#isManual ? this.#manualContext(topic, attempt, run) : undefined
     const context = manual ?? new AutomaticContext(this.#source, topic, attempt)
+    let given = call
+    const handle = async (): Promise<void> => {
+      const records = this.#wanted(call.records)
+      // What the handler has not seen must not become a dead letter.
+      if (records.length > 0) given = { ...call, records }
+      await this.#handle([...records], context)
+    }
     try {
-      await (settings.transactional === true
-        ? this.#inTransaction(call, () => this.#handle(call, context))
-        : this.#handle(call, context))
+      await (settings.transactional === true ? this.#inTransaction(call, handle) : handle())
     } catch (error) {
       if (error instanceof TransactionFailedError && settings.transactional === true) throw error
       // The run still holds the offset back, until `deliver` resolves.
       manual?.ack()
-      return this.#split(call, error)
+      return this.#split(given, error)
     } finally {
       if (manual !== undefined) manual.hasReturned = true
     }
@@ -202,20 +207,24 @@ export class Deliveries {
     return [call]
   }
 
-  async #handle(call: Call, context: ListenerContext): Promise<void> {
-    const { handler, settings, environment } = this.#runtime
-    const { batch, replyTo } = settings
-    const records = call.records.filter((record) => {
+  #wanted(records: readonly AnyRecord[]): AnyRecord[] {
+    const { settings } = this.#runtime
+    return records.filter((record) => {
       try {
         if (!this.#isWanted(record)) return false
         if (!passesFilter(settings, record)) return false
         void record.value
-        if (batch === true) void record.key
+        if (settings.batch === true) void record.key
         return true
       } catch (error) {
         throw new UnreadRecordError(record, error)
       }
     })
+  }
+
+  async #handle(records: AnyRecord[], context: ListenerContext): Promise<void> {
+    const { handler, settings, environment } = this.#runtime
+    const { batch, replyTo } = settings
     const [first] = records
     if (first === undefined) return this.#isManual ? context.ack() : undefined
     if (replyTo === true) checkReplyTopic(environment, first, settings.allowedReplyTopics)

@@ -16,7 +16,9 @@ interface Slot {
 
 interface Scope {
   readonly producer: AnyProducer
-  isOver: boolean
+  state: 'open' | 'committing' | 'aborted'
+  /** The parts of the work that are running. */
+  readonly parts: Set<Promise<unknown>>
   /** Of a part of the work. It aborts the transaction, even if it was caught. */
   failure?: { readonly error: unknown }
 }
@@ -75,13 +77,16 @@ export class Producers {
   /** The producer of the caller's transaction, or else the plain one. */
   get current(): AnyProducer {
     const scope = this.#scope.getStore()
-    if (scope?.isOver === true)
+    if (scope?.state === 'aborted') throw new Error(ABORTED)
+    if (scope?.state === 'committing')
       throw new Error('The transaction of this call has already ended: await the send within it')
     return scope?.producer ?? this.plain
   }
 
+  /** What is left of the work of an aborted transaction still belongs to it. */
   get isInTransaction(): boolean {
-    return this.#scope.getStore()?.isOver === false
+    const scope = this.#scope.getStore()
+    return scope !== undefined && scope.state !== 'committing'
   }
 
   /**
@@ -90,12 +95,21 @@ export class Producers {
    */
   async join<T>(work: () => T | Promise<T>): Promise<T> {
     const scope = this.#scope.getStore()
+    if (scope?.state === 'aborted') throw new Error(ABORTED)
     try {
       return await work()
     } catch (error) {
       if (scope !== undefined) scope.failure ??= { error }
       throw error
     }
+  }
+
+  /** Like `join`, and the commit waits for `work` even if the caller does not. */
+  async nest<T>(work: () => T | Promise<T>): Promise<T> {
+    const scope = this.#scope.getStore()
+    const part = this.join(work)
+    scope?.parts.add(part)
+    return await part.finally(() => scope?.parts.delete(part))
   }
 
   /** Runs `work`, and all that it starts, outside the caller's transaction. */
@@ -202,16 +216,18 @@ export class Producers {
 
   /** Returns an error only if the transaction is aborted for certain. */
   async #complete<T>(producer: AnyProducer, work: () => T | Promise<T>): Promise<Outcome<T>> {
-    const scope: Scope = { producer, isOver: false }
+    const scope: Scope = { producer, state: 'open', parts: new Set() }
     try {
       const result = await this.#scope.run(scope, work)
+      // This includes parts that are added in the meantime.
+      for (const part of scope.parts) await part
       if (scope.failure !== undefined) throw scope.failure.error
-      scope.isOver = true
+      scope.state = 'committing'
       await producer.commitTransaction()
       return { result }
     } catch (error) {
-      const isOfWork = !scope.isOver || error instanceof AbortableTransactionError
-      scope.isOver = true
+      const isOfWork = scope.state === 'open' || error instanceof AbortableTransactionError
+      scope.state = 'aborted'
       if (
         !isOfWork ||
         ENDED_BY_COORDINATOR.has(toolkit.findCause(error, KafkaClientError)?.errorName ?? '')
@@ -225,6 +241,7 @@ export class Producers {
 
 type Outcome<T> = { readonly result: T } | { readonly error: unknown }
 
+const ABORTED = 'The transaction of this call has been aborted'
 const ABORT_TIMEOUT_MS = 5000
 /** Brokers forget an unused transactional id, by default after a week. Its producer then fails. */
 const MAX_AGE_MS = 3_600_000

@@ -75,7 +75,7 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
    */
   async transaction<T>(work: () => T | Promise<T>): Promise<T> {
     const { producers } = this.#environment
-    return await (producers.isInTransaction ? producers.join(work) : producers.transaction(work))
+    return await (producers.isInTransaction ? producers.nest(work) : producers.transaction(work))
   }
 
   /** Adds the offsets of a consumer that is not a listener's to the current transaction. */
@@ -84,7 +84,8 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
     group: ConsumerGroupMetadata,
     options?: OperationOptions,
   ): Promise<void> {
-    await this.#environment.producers.current.sendOffsets(offsets, group, options)
+    const { producers } = this.#environment
+    await producers.nest(() => producers.current.sendOffsets(offsets, group, options))
   }
 
   /**

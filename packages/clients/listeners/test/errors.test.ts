@@ -389,3 +389,18 @@ for (const batch of [false, true])
     const letters = (await kafka.records('orders-dlt')).map((letter) => readDeadLetter(letter))
     assert.match(letters[0]?.errorMessage ?? '', /filter must not return a promise/)
   })
+
+test('of a batch that fails, the records that the filter has left out are no dead letters', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await kafka.produce('orders', numbers(4))
+  const app = application()
+  app.listen({ topics: 'orders', batch: true, filter: ({ offset }) => offset % 2 === 0 }, () => {
+    throw new Error('no stock')
+  })
+  await app.start()
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.deepEqual(
+    (await kafka.records('orders-dlt')).map(({ value }) => value),
+    ['0', '2'],
+  )
+})

@@ -144,3 +144,26 @@ test('the offset of a quiet partition is committed again, so that it does not ex
   assert.deepEqual(await visible(kafka, 'out'), ['0', '1', '2'])
   assert.equal(await kafka.groups.lag('shop', 'orders'), 0)
 })
+
+test('work that outlives its part of a transaction is committed with it, or not at all', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['out'] })
+  const { template } = application({ transactionalIdPrefix: 'a-' })
+  const send = (value: number): Promise<unknown> => template.send({ topic: 'out', value })
+  const aborted = Promise.withResolvers<void>()
+  let leftover: Promise<unknown> | undefined
+  const failing = template.transaction(() => {
+    leftover = aborted.promise.then(() => {
+      void send(1)
+      return template.transaction(() => send(2))
+    })
+    throw new Error('abort')
+  })
+  await assert.rejects(failing, /abort/)
+  aborted.resolve()
+  await assert.rejects(async () => await leftover, /has been aborted/)
+  await template.transaction(() => {
+    void template.transaction(async () => [await send(3), await delay(20), await send(4)])
+  })
+  await kafka.records('out', { isolation: 'read_committed', atLeast: 2 })
+  assert.deepEqual(await visible(kafka, 'out'), ['3', '4'])
+})

@@ -175,17 +175,19 @@ class KafkaJsProducer implements Producer {
     const producer = this.#transactional
     if (producer === undefined) throw new KafkaJSError('The producer is disconnected')
     await translating(async () => producer.beginTransaction())
-    this.#transaction = createTransaction({
+    const transaction: Transaction = createTransaction({
       producer,
       calls: this.#calls,
       session: this.#session,
       marks: this.#environment.marks,
       write: instrumentedSendBatch(async (batch: ProducerBatch) => {
         const topicMessages = this.#checked(batch, true)
-        return await this.#sending(this.#calls.limited(this.#write(batch, topicMessages, producer)))
+        return await this.#sending(
+          this.#calls.limited(this.#write(batch, topicMessages, { producer, transaction })),
+        )
       }),
     })
-    return this.#transaction
+    return (this.#transaction = transaction)
   }
 
   /** When this resolves, earlier producers with the transactional id are fenced. */
@@ -260,7 +262,7 @@ class KafkaJsProducer implements Producer {
   async #write(
     batch: ProducerBatch,
     topicMessages: readonly TopicMessages[],
-    transactional?: NativeProducer,
+    within?: { readonly producer: NativeProducer; readonly transaction: Transaction },
   ): Promise<RecordMetadata[]> {
     const cluster = await this.#session.cluster()
     const merged = Map.groupBy(topicMessages, ({ topic }) => topic)
@@ -294,7 +296,10 @@ class KafkaJsProducer implements Producer {
         return { topic, records }
       }),
     )
-    const producer = this.#producers.for(cluster, batch, transactional)
+    // The producer may be in its next transaction by now.
+    if (within?.transaction.isActive() === false)
+      throw new KafkaJSNonRetriableError('Cannot continue to use transaction once ended')
+    const producer = this.#producers.for(cluster, batch, within?.producer)
     const written = await Promise.all(
       placed.map(async ({ topic, records }) =>
         records.length === 0 ? [] : await producer.sendBatch(topic, records),

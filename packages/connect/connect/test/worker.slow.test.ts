@@ -412,3 +412,26 @@ test('a send that times out fails even a tolerant source, and skips nothing', as
   await connect.stop('late')
   assert.deepEqual(await fetchOffsets(connect, 'late'), [])
 })
+
+test('the pause of a sink outlasts a rebalance', async () => {
+  await using kafka = await startKafka({ topics: ['abc'] })
+  const seen: unknown[] = []
+  let opened = 0
+  const sink = sinkOf(({ pause }) => ({
+    open(partitions) {
+      if (opened === 0) pause(partitions)
+      opened = partitions.length
+    },
+    put: (records) => void seen.push(...records.map(({ value }) => value)),
+  }))
+  await using connect = await testConnect(kafka, { plugins: [sink], properties: STRINGS })
+  await connect.run('paused', { ...SINK, 'consumer.override.metadata.max.age.ms': '100' })
+  await connect.until(() => opened === 1)
+  await kafka.produce('abc', 'held')
+  await using client = kafka.client()
+  ;(await client.admin().createPartitions({ abc: { total: 2 } })).all()
+  await connect.until(() => opened === 2)
+  await client.producer().send({ topic: 'abc', partition: 1, value: 'free' })
+  await connect.until(() => seen.includes('free'))
+  assert.deepEqual(seen, ['free'])
+})

@@ -39,7 +39,6 @@ interface Progress extends TopicPartition {
   /** After the records that the task has accepted. */
   delivered?: number
   committed?: number
-  isPausedByTask?: boolean
 }
 
 /**
@@ -53,6 +52,8 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   readonly #commits: Stopwatch
   readonly #packer = new RecordPacker()
   readonly #assigned = new Map<string, Progress>()
+  /** A pause outlasts a rebalance after which the task has the partition again. */
+  readonly #pausedByTask = new Set<string>()
   /** Seeks for partitions that are not assigned yet. */
   readonly #earlySeeks = new Map<string, SinkOffset>()
   #deadLetters: Producer | undefined
@@ -156,7 +157,9 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   }
 
   pause(partitions: readonly TopicPartition[], isPaused: boolean): void {
-    for (const progress of this.#progressOf(partitions)) progress.isPausedByTask = isPaused
+    for (const partition of partitions)
+      if (isPaused) this.#pausedByTask.add(partitionName(partition))
+      else this.#pausedByTask.delete(partitionName(partition))
     this.#applyPauses()
   }
 
@@ -295,9 +298,11 @@ export class SinkDriver implements Driver, SinkDriverCalls {
   }
 
   async #open(partitions: readonly TopicPartition[]): Promise<void> {
-    if (partitions.length === 0) return
     for (const { topic, partition } of partitions)
       this.#assigned.set(partitionKey(topic, partition), { topic, partition })
+    for (const name of this.#pausedByTask)
+      if (!this.#assigned.has(name)) this.#pausedByTask.delete(name)
+    if (partitions.length === 0) return
     this.#applyPauses()
     const seeks = partitions.flatMap(
       (partition) => this.#earlySeeks.get(partitionName(partition)) ?? [],
@@ -322,7 +327,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
 
   #applyPauses(): void {
     for (const progress of this.#progressOf(this.#consumer.assignment())) {
-      if (this.#isPaused || this.#isRetrying || progress.isPausedByTask === true)
+      if (this.#isPaused || this.#isRetrying || this.#pausedByTask.has(partitionName(progress)))
         this.#consumer.pause([progress])
       else this.#consumer.resume([progress])
     }

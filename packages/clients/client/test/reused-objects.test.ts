@@ -73,9 +73,9 @@ test('the handle of a transaction that has ended does not write into the next', 
   await producer.transaction(async () => {
     await assert.rejects(ended.send({ topic: 'paid', value: 'late' }), /has already ended/)
   })
-  const withoutOffsets = producer.transaction(async ({ send, sendOffsets }) => {
-    await send({ topic: 'paid', value: 'half' })
-    void sendOffsets([{ topic: 'orders' }] as never, {
+  const withoutOffsets = producer.transaction(async (transaction) => {
+    await transaction.send({ topic: 'paid', value: 'half' })
+    void transaction.sendOffsets([{ topic: 'orders' }] as never, {
       groupId: 'g',
       generationId: -1,
       memberId: '',

@@ -26,8 +26,10 @@ for (const [library, Client] of Object.entries({
       await consumer.subscribe({ topic, fromBeginning: true })
       const stopped = Promise.withResolvers<void>()
       const finished: string[] = []
+      let resume = (): void => undefined
       await consumer.run({
-        eachMessage: async ({ message }) => {
+        eachMessage: async ({ message, pause }) => {
+          resume = pause()
           stopped.resolve(consumer.stop())
           await turn()
           await consumer.run({ eachMessage: async () => void finished.push('ignored') })
@@ -39,6 +41,7 @@ for (const [library, Client] of Object.entries({
       })
       await stopped.promise
       assert.deepEqual(finished, ['a'])
+      resume()
       assert.throws(() => consumer.resume([{ topic }]), /consumer#run must be called first/)
 
       await consumer.run({

@@ -91,7 +91,7 @@ export class ConsumerLoop {
     return (this.#consumer ?? this.#shareConsumer)?.metrics() ?? []
   }
 
-  /** Calls `work` while no handler runs and no record is queued. */
+  /** Calls `work` when the consumer has its partitions, no handler runs and no record is queued. */
   interrupt(work: (consumer: AnyConsumer) => Promise<void>): void {
     this.#betweenRuns.push(work)
     this.#run?.stop().catch(() => undefined)
@@ -221,12 +221,8 @@ export class ConsumerLoop {
     const options = this.#runOptions(deliveries)
     if (this.#runtime.settings.transactional === true) void this.#keepOffsets(consumer, deliveries)
     for (;;) {
-      for (
-        let work = this.#betweenRuns.shift();
-        work !== undefined;
-        work = this.#betweenRuns.shift()
-      )
-        await work(consumer)
+      while (this.isReady && this.#betweenRuns.length > 0)
+        await this.#betweenRuns.shift()?.(consumer)
       if (this.#closing.signal.aborted) return
       this.#run = consumer.run(options)
       await this.#run.finished
@@ -265,6 +261,11 @@ export class ConsumerLoop {
     }
   }
 
+  #becomeReady(): void {
+    this.isReady = true
+    if (this.#betweenRuns.length > 0) this.#run?.stop().catch(() => undefined)
+  }
+
   async #assigned(consumer: AnyConsumer, partitions: readonly TopicPartition[]): Promise<void> {
     this.#idleCheck?.abort()
     this.applyPauses()
@@ -285,7 +286,7 @@ export class ConsumerLoop {
       )
       if (offsets.length > 0) consumer.commitAsync(offsets)
     }
-    if (consumer.assignment().length > 0) this.isReady = true
+    if (consumer.assignment().length > 0) this.#becomeReady()
     else if (!this.#closing.signal.aborted) void this.#readyOnceIdle(consumer)
     this.#emit({ type: 'assigned', partitions })
   }
@@ -304,7 +305,7 @@ export class ConsumerLoop {
     } catch {
       // The empty assignment is then all that is known.
     }
-    if (!signal.aborted) this.isReady = true
+    if (!signal.aborted) this.#becomeReady()
   }
 
   #runOptions(deliveries: Deliveries): RunOptions<unknown, unknown> {

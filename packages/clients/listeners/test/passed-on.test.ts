@@ -63,7 +63,7 @@ test('a pattern does not take a repaired record for its own dead letter', async 
 })
 
 test('a request within a request has only its own address', async (t) => {
-  const { kafka, application } = await fixture(t, { topics: ['orders', 'prices', 'replies'] })
+  const { application } = await fixture(t, { topics: ['orders', 'prices', 'replies'] })
   const app = application({ replyTopic: 'replies' })
   app.listen({ topics: 'orders', replyTo: true }, async ({ headers }) => {
     const reply = await app.template.request({ topic: 'prices', value: 1, headers })

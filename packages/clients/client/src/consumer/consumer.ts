@@ -40,7 +40,7 @@ import type { ReaderQueues } from './fetch/reader-queues.ts'
 import type { RecordSlice } from './fetch/record-slice.ts'
 import { RecordStream } from './records/record-stream.ts'
 import type { StreamOptions } from './records/record-stream.ts'
-import { isCalledByHandler } from './run/handler-scope.ts'
+import { awaitUnlessInHandler } from './run/handler-scope.ts'
 import { runConsumer } from './run/run.ts'
 import type { ConsumerRun, RunOptions } from './run/run.ts'
 
@@ -131,11 +131,12 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
 
   /**
    * Commits as `close` does, calls the rebalance listener, leaves the group and releases all
-   * partitions. `options` limits the wait for the cluster; the call resolves nevertheless.
+   * partitions. `options` limits the wait for the cluster; the call resolves nevertheless. A call
+   * from a handler of `run` returns at once, and takes effect after the handler.
    */
   async unsubscribe(options: OperationOptions = {}): Promise<void> {
     this.#finishReadPoll()
-    await this.#engine.unsubscribe(options)
+    await awaitUnlessInHandler(this.#engine, 'Unsubscribing', this.#engine.unsubscribe(options))
   }
 
   /**
@@ -554,9 +555,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
   }
 
   async #closeOnce(options: CloseOptions): Promise<void> {
-    const closing = (this.#closing ??= this.#close(options))
-    if (!isCalledByHandler(this.#engine)) return await closing
-    closing.catch((error: unknown) => this.#engine.warn(`Closing failed: ${String(error)}`))
+    await awaitUnlessInHandler(this.#engine, 'Closing', (this.#closing ??= this.#close(options)))
   }
 
   async #close({

@@ -387,7 +387,10 @@ class KafkaJsConsumer implements Consumer {
       isPaused: (topic, partition) => this.#paused.has(topic, partition),
       pause: (topic, partition) => {
         this.pause([{ topic, partitions: [partition] }])
-        return () => this.resume([{ topic, partitions: [partition] }])
+        // A timer may call it after the consumer has stopped.
+        return () => {
+          if (this.#isStarted) this.resume([{ topic, partitions: [partition] }])
+        }
       },
     })
   }

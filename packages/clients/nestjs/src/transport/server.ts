@@ -107,10 +107,14 @@ export class SamsaServerKafka extends ServerKafka {
   /** @internal Nest runs the consumer even if `close` has disconnected it in the meantime. */
   override async bindEvents(consumer: Parameters<ServerKafka['bindEvents']>[0]): Promise<void> {
     const signal = this.#starting?.signal
-    this.#binding = super.bindEvents(consumer).finally(async () => {
-      if (signal?.aborted === true) await consumer.disconnect()
-    })
-    await this.#binding
+    const bind = async (): Promise<void> => {
+      try {
+        await super.bindEvents(consumer)
+      } finally {
+        if (signal?.aborted === true) await consumer.disconnect()
+      }
+    }
+    await (this.#binding = bind())
   }
 
   /** @internal */

@@ -17,7 +17,7 @@ export class DoneOffsets {
   readonly #batches = new Map<number, number>()
   #inBatches = 0
   /** Records whose handlers report the end of their work themselves. */
-  readonly #deferred = new Set<{ readonly offset: number }>()
+  #deferred = new Set<{ readonly offset: number }>()
   #committable: number
   /**
    * The offset after all records that were given to handlers, including offsets without records.
@@ -54,6 +54,19 @@ export class DoneOffsets {
    */
   get returned(): number {
     return this.#committable
+  }
+
+  /** The last offset whose handler has returned ahead of earlier ones, or else `returned`. */
+  get furthest(): number {
+    return this.#done.values().reduce((a, b) => Math.max(a, b), this.#committable)
+  }
+
+  /** Its successor after a seek to `start`. The records before `keptBefore` stay deferred. */
+  restarted(start: number, keptBefore: number): DoneOffsets {
+    for (const entry of this.#deferred) if (entry.offset >= keptBefore) this.#deferred.delete(entry)
+    const next = new DoneOffsets(start)
+    next.#deferred = this.#deferred
+    return next
   }
 
   /** Keeps the committable offset from passing this one, until the returned function is called. */

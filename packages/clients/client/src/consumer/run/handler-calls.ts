@@ -122,12 +122,12 @@ export class HandlerCalls<K, V> {
     if (isRetriable && failsAnyRecord(error)) {
       this.#options.onError?.(error, record, 'retry')
       await this.#pauseForOutage(lane, error, outages)
-      return await this.#attempt(work, lane, attempt, outages + 1)
+      return !source.isDiscarded(work) && (await this.#attempt(work, lane, attempt, outages + 1))
     }
     if (isRetriable && attempt < (this.#options.retries ?? 0)) {
       this.#options.onError?.(error, record, 'retry')
       await this.#backOff(lane, attempt)
-      return await this.#attempt(work, lane, attempt + 1)
+      return !source.isDiscarded(work) && (await this.#attempt(work, lane, attempt + 1))
     }
     const unreadable =
       work instanceof PartitionRecords

@@ -22,6 +22,16 @@ export function isCalledByHandler(engine: ConsumerEngine): boolean {
   return scopes.getStore()?.engine === engine
 }
 
+/** For a step that waits for the handlers. In one of them, its failure is only a warning. */
+export async function awaitUnlessInHandler(
+  engine: ConsumerEngine,
+  name: string,
+  step: Promise<void>,
+): Promise<void> {
+  if (!isCalledByHandler(engine)) return await step
+  step.catch((error: unknown) => engine.warn(`${name} failed: ${String(error)}`))
+}
+
 /** The connections of the consumer from whose running handler the current call comes. */
 export function clusterOfCaller(): Cluster | undefined {
   return scopes.getStore()?.engine?.cluster

@@ -1,4 +1,4 @@
-import type { ConsumerRecord } from '../records/consumer-record.ts'
+import { ConsumerRecord } from '../records/consumer-record.ts'
 import { RecordIterator } from '../records/consumer-records.ts'
 import type { PartitionRecords } from '../records/consumer-records.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
@@ -74,6 +74,14 @@ export class Lane<K, V> {
     while (!this.isEmpty) this.#advance()
   }
 
+  /** Discards all but the single records before this offset. */
+  keepBefore(offset: number): void {
+    while (!this.isEmpty && offsetOf(this.#queue.at(-1), Infinity) >= offset) {
+      this.#queue.pop()
+      this.source.countBytes(-(this.#sizes.pop() ?? 0))
+    }
+  }
+
   #advance(): void {
     this.#queue[this.#head] = undefined
     this.source.countBytes(-(this.#sizes[this.#head++] ?? 0))
@@ -107,6 +115,8 @@ export class WorkSource<K, V> implements ReaderQueue {
   readonly #load: RunLoad
   #queuedBytes = 0
   #seeks: number
+  /** The last seek has left the unfinished records before this offset in place. */
+  #keptBefore = -1
 
   constructor(state: PartitionState, start: number, load: RunLoad) {
     this.#load = load
@@ -121,9 +131,9 @@ export class WorkSource<K, V> implements ReaderQueue {
     return isInHandler ? this.latest.bytes : this.#queuedBytes
   }
 
-  /** The records after a seek wait for the handlers that were running, which keeps the order. */
+  /** The records after a seek wait for those that are running or kept, which keeps the order. */
   get isFull(): boolean {
-    if (this.isSought) return this.busySince.size > 0
+    if (this.isSought) return this.busySince.size > 0 || this.#queuedBytes > 0
     const { unit, maxOpenRecords } = this.#load
     return this.done.open >= maxOpenRecords || (unit === 'batch' && this.queuedBytes > 0)
   }
@@ -179,9 +189,34 @@ export class WorkSource<K, V> implements ReaderQueue {
       done.reach(state.position)
   }
 
+  /**
+   * Discards the queued records after a seek. Those that later ones have overtaken stay, if they are
+   * before the new position: one after another, they would have been handled by now.
+   */
+  sought(): void {
+    const { state, done } = this
+    const lanes = [...this.lanes.values()]
+    const started = Math.max(done.furthest, ...lanes.map(({ current }) => offsetOf(current, -1)))
+    this.#keptBefore = state.hasPosition ? Math.min(state.position, started) : -1
+    for (const lane of lanes) lane.keepBefore(this.#keptBefore)
+  }
+
+  /** Whether a seek has skipped this work, or will deliver it again. */
+  isDiscarded(work: Work<K, V>): boolean {
+    return this.isSought && offsetOf(work, Infinity) >= this.#keptBefore
+  }
+
+  /** Moves the position back to the first record that was not handled, for the next reader. */
+  rewind(nowMs: number): void {
+    const { committable } = this.done
+    if (committable >= 0 && committable < (this.isSought ? this.#keptBefore : this.state.position))
+      this.state.seek(committable, -1, nowMs)
+  }
+
   /** Continues with the first records after a seek. No handler may be running. */
   restart(start: number): void {
-    this.done = new DoneOffsets(start)
+    this.done = this.done.restarted(start, this.#keptBefore)
+    this.#keptBefore = -1
     this.fetchEnds.length = 0
     this.#seeks = this.state.seeks
   }
@@ -197,4 +232,9 @@ export class WorkSource<K, V> implements ReaderQueue {
     this.leaving.abort()
     for (const lane of this.lanes.values()) lane.clear()
   }
+}
+
+/** `otherwise` unless it is a single record. */
+function offsetOf(work: object | undefined, otherwise: number): number {
+  return work instanceof ConsumerRecord ? work.offset : otherwise
 }

@@ -394,7 +394,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     )
     for (const source of sources) source.clear()
     await this.#idle(sources)
-    for (const source of sources) source.abort.abort()
+    for (const source of sources) this.#giveUp(source)
     // The offsets are kept until they have been committed.
   }
 
@@ -405,11 +405,9 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     for (const lane of this.#paused) if (lane.isEmpty) this.#paused.delete(lane)
   }
 
-  /** Discards the queued records of the partition. */
   sought({ topic, partition }: TopicPartition): void {
     const source = this.#sources.get(partitionKey(topic, partition))
-    if (source?.isSought !== true) return
-    for (const lane of source.lanes.values()) lane.clear()
+    if (source?.isSought === true) source.sought()
   }
 
   resumed(): void {
@@ -438,20 +436,15 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     const { commits, settings } = this.#engine
     const isAborted = this.#options.signal?.aborted === true
     await commits?.beforeLeaving(isAborted ? LAST_COMMIT_MS : settings.defaultApiTimeoutMs)
-    for (const source of sources) {
-      source.abort.abort()
-      const { state, done } = source
-      if (source.isSought) continue
-      // Records that were not handled are read again by the next poll or run.
-      const mustRewind =
-        this.#engine.subscription.assigned.get(state.key) === state &&
-        done.committable >= 0 &&
-        done.committable < state.position
-      if (mustRewind) {
-        state.seek(done.committable, -1, this.#engine.nowMs)
-      }
-    }
+    for (const source of sources) this.#giveUp(source)
     this.#sources.clear()
+  }
+
+  /** The next poll or run continues at the position, and a rebalance listener may store it. */
+  #giveUp(source: WorkSource<K, V>): void {
+    const { subscription, nowMs } = this.#engine
+    source.abort.abort()
+    if (subscription.assigned.get(source.state.key) === source.state) source.rewind(nowMs)
   }
 }
 

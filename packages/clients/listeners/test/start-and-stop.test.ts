@@ -31,3 +31,15 @@ test('a stop during the start holds, and no listener starts after the close', as
   await app.close()
   await assert.rejects(listener.start(), /The application is closed/)
 })
+
+test('a seek during the start waits for the partitions', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await kafka.produce('orders', ['0', '1', '2'])
+  const app = application()
+  const handled: unknown[] = []
+  const listener = app.listen({ topics: 'orders' }, ({ value }) => void handled.push(value))
+  await app.start()
+  await listener.seek({ offset: 2 })
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.deepEqual(handled, [2])
+})

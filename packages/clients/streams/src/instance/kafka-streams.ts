@@ -416,11 +416,9 @@ export class KafkaStreams implements AsyncDisposable {
     this.#notify(() => this.#stateListener?.(state, previous))
   }
 
-  #notify(call: () => void): void {
-    try {
-      call()
-    } catch (error) {
-      this.#app.logger.error('A listener has failed', { error })
-    }
+  #notify(call: () => unknown): void {
+    new Promise((resolve) => resolve(call())).catch((error: unknown) =>
+      this.#app.logger.error('A listener has failed', { error }),
+    )
   }
 }

@@ -7,9 +7,9 @@ export interface Processor<K = unknown, V = unknown> {
   process(record: StreamRecord<K, V>): void | Promise<void>
   /**
    * Called when the task closes, for example because it moves to another instance. The task closes
-   * the stores itself.
+   * the stores itself. The last commit waits for its promise.
    */
-  close?(): void
+  close?(): void | Promise<void>
 }
 
 /**
@@ -101,6 +101,11 @@ export interface OperatorContext<K = unknown, V = unknown> extends ProcessorCont
   recordContext(): RecordContext
   /** Forwards a record that was buffered under another input. */
   forwardFrom(origin: RecordContext, record: StreamRecord<K, V>): void
+  /**
+   * Runs the work on a buffered record. An error goes to the exception handler as one of that
+   * record, so that a skipped record leaves its buffer.
+   */
+  attempt(origin: RecordContext | undefined, record: StreamRecord, work: () => void): void
   /**
    * Counts the current record in `dropped-records-total` and logs the reason. A drop that is part
    * of normal work has none.

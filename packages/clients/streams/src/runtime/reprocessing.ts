@@ -9,6 +9,7 @@ import type { ProcessorNode, SourceNode } from '../topology/plan.ts'
 import type { Application } from './application.ts'
 
 const NO_OUTPUT: TaskOutput = {
+  onlyFillsStores: true,
   partitionCount: () => 0,
   send: (topic) => {
     throw new StreamsError(

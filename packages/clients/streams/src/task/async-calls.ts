@@ -198,10 +198,16 @@ export class AsyncCalls {
     scope.rawInput = ({ topic, offset }) =>
       topic === call.context.topic && offset === call.context.offset ? call.raw : undefined
     scope.within(call.context, () => {
-      for (const [record, childName] of call.forwarded) this.#node.emit(record, childName)
-      if (call.failure === undefined) return
-      processingFailed(scope, call.failure.thrown, this.#node.name, call.record)
-      this.#leaveLane(call)
+      let { failure } = call
+      try {
+        for (const [record, childName] of call.forwarded) this.#node.emit(record, childName)
+      } catch (thrown) {
+        // In a synchronous step, `forward` would have thrown it.
+        failure = { thrown }
+      }
+      if (failure === undefined) return
+      processingFailed(scope, failure.thrown, this.#node.name, call.record)
+      if (call.failure !== undefined) this.#leaveLane(call)
     })
     call.release()
   }

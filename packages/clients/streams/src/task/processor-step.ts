@@ -16,6 +16,7 @@ import type { ProcessorNode } from '../topology/plan.ts'
 import { AsyncCalls } from './async-calls.ts'
 import { processingFailed } from './failures.ts'
 import { nextAfter } from './punctuations.ts'
+import { TaskFailure } from './task-errors.ts'
 import { withoutInput } from './task-scope.ts'
 import type { TaskScope } from './task-scope.ts'
 
@@ -138,13 +139,17 @@ export class ProcessorStep implements Step, OperatorContext {
   close(): void {
     const processor = this.#processor
     this.#processor = undefined
-    try {
-      processor?.close?.()
-    } catch (cause) {
-      throw new StreamsError(
+    const fail = (cause: unknown): never => {
+      throw new TaskFailure(
         `Task ${this.taskId} cannot close the processor ${this.name}: ${messageOf(cause)}`,
         { cause },
       )
+    }
+    try {
+      const result = processor?.close?.()
+      if (isThenable(result)) this.#adopt(undefined, result.then(undefined, fail))
+    } catch (cause) {
+      fail(cause)
     }
   }
 
@@ -181,6 +186,16 @@ export class ProcessorStep implements Step, OperatorContext {
     }
   }
 
+  attempt(origin: RecordContext | undefined, record: StreamRecord, work: () => void): void {
+    try {
+      work()
+    } catch (error) {
+      this.#scope.within(origin ?? withoutInput(record.timestamp), () =>
+        processingFailed(this.#scope, error, this.name, record),
+      )
+    }
+  }
+
   getStateStore<S>(store: StoreBuilder<S> | string): S {
     const name = typeof store === 'string' ? store : store.name
     const found =
@@ -199,6 +214,10 @@ export class ProcessorStep implements Step, OperatorContext {
     startMs?: number,
   ): Cancellable {
     const scope = this.#scope
+    if (scope.output.onlyFillsStores === true)
+      throw new StreamsError(
+        `${this.name} fills a store from its topic, so it cannot have punctuators`,
+      )
     if (!Number.isInteger(intervalMs) || intervalMs < 1)
       throw new RangeError(
         `The interval of a punctuator must be a whole number of milliseconds, 1 or more, not ${intervalMs}`,
@@ -262,7 +281,7 @@ export class ProcessorStep implements Step, OperatorContext {
 
   #adopt(record: StreamRecord | undefined, result: unknown): void {
     if (!isThenable(result)) return
-    this.calls = new AsyncCalls(this.#scope, {
+    this.calls ??= new AsyncCalls(this.#scope, {
       name: this.name,
       process: (stored) => this.#processor?.process(stored),
       emit: (stored, childName) => this.#emit(stored, childName),

@@ -1,4 +1,5 @@
 import * as toolkit from '@samsa/client/toolkit'
+import { invalidTopicName } from '@samsa/stdx'
 
 import { StreamsError } from '../errors.ts'
 import { Traffic } from '../metrics/meters.ts'
@@ -10,12 +11,12 @@ import type { SinkNode } from '../topology/plan.ts'
 import { createStamper } from '../watermarks/stamp.ts'
 import type { Stamper } from '../watermarks/stamp.ts'
 import type { UnsentRecord } from './exception-handlers.ts'
-import { productionFailed } from './failures.ts'
+import { processingFailed, productionFailed } from './failures.ts'
 import type { Load } from './outage.ts'
 import { prepareNode } from './prepare-serdes.ts'
 import type { Step } from './processor-step.ts'
 import { SerdeContexts } from './serde-contexts.ts'
-import type { TaskScope } from './task-scope.ts'
+import type { RawInput, TaskScope } from './task-scope.ts'
 
 interface Target {
   readonly topic: string
@@ -23,7 +24,7 @@ interface Target {
   readonly traffic: Traffic
   readonly stamp: Stamper | undefined
   /** The records that wait for the topic's metadata or schemas; undefined once these are there. */
-  waiting: [StreamRecord, RecordContext][] | undefined
+  waiting: [StreamRecord, RecordContext, RawInput | undefined][] | undefined
 }
 
 /** Serializes records and sends them to their topic. */
@@ -69,8 +70,9 @@ export class SinkStep implements Step {
   #admit(target: Target, record: StreamRecord): void {
     if (this.#preparesValues && target.waiting === undefined)
       this.#holdFor(target, () => this.#prepareRecord(target, record))
-    if (target.waiting === undefined) this.#route(target, record)
-    else target.waiting.push([record, this.#scope.record])
+    if (target.waiting === undefined) return this.#route(target, record)
+    const input = this.#scope.record
+    target.waiting.push([record, input, this.#scope.rawInput(input)])
   }
 
   #prepareRecord({ contexts }: Target, { key, value, headers }: StreamRecord) {
@@ -85,6 +87,8 @@ export class SinkStep implements Step {
       throw new StreamsError(
         `The sink ${this.name} needs the name of a topic, not ${String(topic)}`,
       )
+    const problem = typeof this.#node.topic === 'string' ? undefined : invalidTopicName(topic)
+    if (problem !== undefined) throw new StreamsError(`The sink ${this.name} fails. ${problem}`)
     const scope = this.#scope
     const target: Target = {
       topic,
@@ -113,9 +117,20 @@ export class SinkStep implements Step {
     scope.loadForOutput(pending, load, () => {
       target.waiting = undefined
       this.unprepared--
-      for (const [record, context] of waiting)
-        scope.within(context, () => this.#admit(target, record))
+      for (const [record, context, raw] of waiting) {
+        scope.rawInput = (input) => (input === context ? raw : undefined)
+        scope.within(context, () => this.#admitLate(target, record))
+      }
     })
+  }
+
+  /** No step before it is running, which would catch the error. */
+  #admitLate(target: Target, record: StreamRecord): void {
+    try {
+      this.#admit(target, record)
+    } catch (error) {
+      processingFailed(this.#scope, error, this.name, record)
+    }
   }
 
   #route(target: Target, record: StreamRecord): void {

@@ -7,6 +7,7 @@ import { Prng } from '@samsa/stdx'
 import { readStreamsConfig } from '../config/streams-config.ts'
 import { Serdes, StreamsBuilder } from '../index.ts'
 import type { ProcessorContext, Serde, StreamsConfig } from '../index.ts'
+import { JOIN_EMIT_INTERVAL } from '../operators/time.ts'
 import { TaskState } from '../state/task-state.ts'
 import { ThreadState } from '../state/thread-state.ts'
 import { StreamTask } from './stream-task.ts'
@@ -296,6 +297,60 @@ test('each kind of failure can be skipped, and its input becomes a dead letter',
     (name) => sent[1]?.headers[`__streams.errors.${name}`],
   )
   assert.deepEqual(details, ['TypeError', 'one', 'in', '0', '1'])
+})
+
+test('a sink after an asynchronous step fails like any other', async () => {
+  const { add, out, drain } = createTask(
+    (builder) =>
+      builder
+        .stream('in')
+        .mapValues(async (value) => value)
+        .to((_key, value) => (value === 'none' ? assert.fail('boom') : String(value))),
+    { processingExceptionHandler: 'continue', errorsDeadLetterQueueTopicName: 'dead' },
+  )
+  add('in', 'a=none', 'a=o/t', 'a=out')
+  await drain()
+  assert.deepEqual([out(), out('dead')], [['a=out@0'], ['a=none@0', 'a=o/t@0']])
+})
+
+test('the last commit waits for the promise of close()', async () => {
+  const { task, add, out } = createTask((builder) =>
+    builder
+      .stream('in')
+      .process((context: ProcessorContext<string, string>) => ({
+        process() {},
+        async close() {
+          await turn()
+          context.forward({ key: 'a', value: 'last', timestamp: 1, headers: [] })
+        },
+      }))
+      .to('out'),
+  )
+  add('in', 'a=1')
+  task.process(1)
+  await task.finish()
+  assert.deepEqual(out(), ['a=last@1'])
+})
+
+test('a skipped record leaves the buffer of a join', async () => {
+  const { add, out, drain } = createTask(
+    (builder) =>
+      builder
+        .stream('in')
+        .leftJoin(
+          builder.stream('other'),
+          (value) => (value === 'bad' ? assert.fail('boom') : value),
+          { timeDifferenceMs: 10 },
+        )
+        .to('out'),
+    {
+      processingExceptionHandler: 'continue',
+      [JOIN_EMIT_INTERVAL]: 0,
+    },
+  )
+  add('in', 'a=bad@1', 'b=good@2', 'c=late@100')
+  await drain()
+  assert.deepEqual(out(), ['b=good@2'])
 })
 
 test('a dead letter has only the beginning of a long error', () => {

@@ -6,6 +6,8 @@ import type { Headers } from '../processor/record.ts'
  */
 export interface TaskOutput {
   readonly isCluster?: boolean
+  /** The task sends nothing, and nothing calls its punctuators. */
+  readonly onlyFillsStores?: boolean
   /** Returns a promise if records cannot be sent to the topic yet. */
   prepare?(topic: string): Promise<void> | undefined
   partitionCount(topic: string): number

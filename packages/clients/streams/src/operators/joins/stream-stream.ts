@@ -136,10 +136,11 @@ class Waiting {
   ): void {
     const { timestamp, isLeft, key, values } = unmatched
     const { joiner } = this.#join
-    for (const value of values) {
-      const result = isLeft ? joiner(value, null, key) : joiner(null, value, key)
-      forwardHeld(context, derived(trigger, key, result, timestamp))
-    }
+    for (const value of values)
+      context.attempt(undefined, derived(trigger, key, value, timestamp), () => {
+        const result = isLeft ? joiner(value, null, key) : joiner(null, value, key)
+        forwardHeld(context, derived(trigger, key, result, timestamp))
+      })
     this.records.remove(timestamp, isLeft, key)
   }
 

@@ -65,11 +65,11 @@ export function lookupJoin({
         : undefined
     }
     const release = (key: unknown, value: unknown, origin: RecordContext): void => {
-      const result = joined(
-        { key, value, timestamp: origin.timestamp, headers: origin.headers },
-        key,
-      )
-      if (result !== undefined) context.forwardFrom(origin, result)
+      const record = { key, value, timestamp: origin.timestamp, headers: origin.headers }
+      context.attempt(origin, record, () => {
+        const result = joined(record, key)
+        if (result !== undefined) context.forwardFrom(origin, result)
+      })
     }
     // Only records move the time of the buffer, so later windows must not close without them.
     if (buffer !== undefined) context.onWatermark(() => -1)

@@ -75,6 +75,8 @@ export class RowWriter {
   /** Drops the waiting records of partitions that the task has lost. */
   close(partitions: readonly TopicPartition[]): void {
     for (const { topic, partition } of partitions) this.#waiting.delete(`${topic}-${partition}`)
+    // The task may get them back, with their pause.
+    this.#context.resume(partitions)
     if (this.#waiting.size === 0) this.#context.warning('constraint', undefined)
   }
 

@@ -37,7 +37,10 @@ export interface SinkTaskContext extends TaskContext {
    * in `open`.
    */
   readonly seek: (offsets: readonly SinkOffset[]) => void
-  /** Stops fetching these partitions until {@link resume}, for backpressure. They stay assigned. */
+  /**
+   * Stops fetching these partitions until {@link resume}, for backpressure. They stay assigned. The
+   * pause outlasts `close` and `open` if the task gets the partition back in that rebalance.
+   */
   readonly pause: (partitions: readonly TopicPartition[]) => void
   /** Continues fetching partitions after {@link pause}. */
   readonly resume: (partitions: readonly TopicPartition[]) => void

@@ -38,7 +38,7 @@ interface Progress extends TopicPartition {
   offered?: number | undefined
   /** After the records that the task has accepted. */
   delivered?: number
-  committed?: number
+  committed?: SinkOffset
 }
 
 /**
@@ -271,7 +271,9 @@ export class SinkDriver implements Driver, SinkDriverCalls {
           'An offset from preCommit is ignored, because the task has not received its records',
           { ...position },
         )
-      return position.offset <= received && position.offset !== committed
+      const isNew =
+        position.offset !== committed?.offset || position.metadata !== committed.metadata
+      return position.offset <= received && isNew
     })
     if (changed.length === 0) return
     try {
@@ -279,7 +281,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       await this.#commits.time(() => this.#consumer.commitSync(changed, { timeoutMs }))
       this.hasCommitted = true
       for (const position of changed)
-        for (const progress of this.#progressOf([position])) progress.committed = position.offset
+        for (const progress of this.#progressOf([position])) progress.committed = position
     } catch (error) {
       this.#warn(error)
     }

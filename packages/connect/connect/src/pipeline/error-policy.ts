@@ -1,6 +1,6 @@
 import { retry } from '@samsa/ports'
 import type { LogFields, RetryPolicy } from '@samsa/ports'
-import { exponentialDelayMs } from '@samsa/stdx'
+import { exponentialDelayMs, isThenable } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import { parseSettings } from '../api/settings.ts'
 import type { ConfigOf } from '../api/settings.ts'
@@ -86,7 +86,8 @@ export class ErrorPolicy<Original> {
       } catch (error) {
         result = Promise.reject(error)
       }
-      if (result instanceof Promise) return this.#resume(result, steps, index, record, original)
+      if (isThenable(result))
+        return this.#resume(Promise.resolve(result), steps, index, record, original)
       if (result === null) return this.#filtered(step, original)
       if (result === undefined) throw noResult(step)
       record = result

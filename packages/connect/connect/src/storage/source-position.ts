@@ -5,7 +5,10 @@ import type { SourcePosition } from '../data/record.ts'
 
 /** The same text for equal source partitions, whatever the order of their fields. */
 export function partitionIdentity(partition: SourcePosition | null): string {
-  return printJson(partition && Object.entries(partition).sort(([a], [b]) => compareText(a, b)))
+  if (partition === null) return printJson(null)
+  // An undefined field is not stored.
+  const fields = Object.entries(partition).filter(([, value]) => (value as unknown) !== undefined)
+  return printJson(fields.sort(([a], [b]) => compareText(a, b)))
 }
 
 /** Throws a DataError unless it is null or a flat object. */

@@ -135,6 +135,13 @@ export class ConnectorRun implements Run {
         ([key, value]) => value !== null && value !== properties[key],
       ),
     )
+    const divided = Object.keys(variables).find((key) =>
+      entries.some((entry) => entry[key] !== entries[0]?.[key]),
+    )
+    if (divided !== undefined)
+      throw new ConnectError(
+        `The connector divides ${divided} among its tasks, but each would get the whole variable. Write the value itself, or set tasks.max=1`,
+      )
     const taskClass = this.#plugin.className.replace(/(Connector)?$/, 'Task')
     const tasks = entries.map((entry) => ({
       ...this.#raw,

@@ -51,6 +51,8 @@ export interface SupervisedContext {
   readonly policy: () => Supervision
   /** May throw. */
   readonly launch: (events: RunEvents, placement: Placement) => Run
+  /** A new task may take over work, locks and offsets from other tasks that are still stopping. */
+  readonly othersStopped?: () => Promise<unknown>
   readonly report: (state: State, trace?: string) => void
 }
 
@@ -63,6 +65,8 @@ export class Supervised {
   trace: string | undefined
   run: Run | undefined
   wanted: Wanted | undefined
+  /** Resolves when its earlier runs have stopped. */
+  stopped: Promise<void> = Promise.resolve()
   /** All starts and failures since this worker has the work. */
   startCount = 0
   failureCount = 0
@@ -101,7 +105,11 @@ export class Supervised {
     const epoch = this.#end()
     this.#failuresInRow = 0
     this.#placement = 'shared'
-    return this.#steps.run(async () => this.#begin(epoch))
+    return this.#steps.run(async () => {
+      // An outdated step must not wait: others wait for the stop behind it.
+      if (epoch === this.#epoch && this.wanted !== undefined) await this.#context.othersStopped?.()
+      this.#begin(epoch)
+    })
   }
 
   #end(): number {
@@ -109,7 +117,7 @@ export class Supervised {
     this.#timer?.cancel()
     this.run = this.#startedAtMs = undefined
     this.#hasProgressed = false
-    void this.#steps.run(async () => await run?.stop())
+    this.stopped = this.#steps.run(async () => await run?.stop())
     return ++this.#epoch
   }
 

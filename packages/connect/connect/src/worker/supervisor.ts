@@ -127,6 +127,14 @@ export class Supervisor {
     }
   }
 
+  async #tasksStopped(name: string): Promise<void> {
+    const stops = [...this.units].flatMap(([id, { stopped }]) => {
+      const { connector, task } = parseWorkId(id)
+      return connector === name && task !== CONNECTOR ? [stopped] : []
+    })
+    await Promise.all(stops)
+  }
+
   #add(id: WorkId): Supervised {
     const services = this.#services
     const { connector, task } = parseWorkId(id)
@@ -140,6 +148,7 @@ export class Supervisor {
       log: services.logs.createLogger(connector, task),
       policy: () => this.#resolvePolicy(connector),
       report: (state, trace) => this.#reporter.report(id, state, trace),
+      ...(task !== CONNECTOR && { othersStopped: () => this.#tasksStopped(connector) }),
       launch: (events, placement) => {
         const stored = services.stores.configs.connectors.get(connector)
         services.config.requireOwner(stored?.tasks[task] ?? stored?.config ?? {})

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { messageOf } from '@samsa/stdx'
 import type { Driver } from '../driver/driver.ts'
 import type { Isolate, Placement } from '../driver/isolate.ts'
@@ -30,6 +31,9 @@ export class TaskRun implements Run {
   readonly #log: ReturnType<WorkerLogs['createLogger']>
   readonly #isolate: Isolate
   readonly #stopping = new AbortController()
+  /** That of the connector when the task started. */
+  readonly #config: unknown
+  #isPaused = false
   #driver: Driver | undefined
   #driving: Promise<void> | undefined
   #hasDied = false
@@ -45,6 +49,7 @@ export class TaskRun implements Run {
     this.#leader = leader
     this.#spec = spec
     this.#events = events
+    this.#config = services.stores.configs.connectors.get(spec.connectorName)?.config
     this.#log = services.logs.createLogger(spec.connectorName, spec.taskId)
     const ended = (message: string): void => {
       // A restart cures a leak. A crash at one record comes again, and then before any commit.
@@ -108,7 +113,16 @@ export class TaskRun implements Run {
 
   refresh(): void {
     const { link } = this.#isolate
-    const isPaused = this.#services.stores.configs.targetOf(this.#spec.connectorName) !== 'STARTED'
+    const { configs } = this.#services.stores
+    const stored = configs.connectors.get(this.#spec.connectorName)
+    // A paused connector writes no tasks. Until it has, this one would run with the old settings.
+    const isOutdated =
+      stored !== undefined &&
+      stored.tasksRevision < stored.revision &&
+      !isDeepStrictEqual(stored.config, this.#config)
+    const isPaused =
+      configs.targetOf(this.#spec.connectorName) !== 'STARTED' || (this.#isPaused && isOutdated)
+    this.#isPaused = isPaused
     link.notify('setLogLevel', LOG_LEVELS.find((level) => this.#log.enabled(level)) ?? 'OFF')
     link.notify('setPaused', isPaused)
     this.#driver?.setPaused?.(isPaused)

@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { startKafka } from '@samsa/testing'
+import { setting, sinkConnector, testConnect } from '../src/index.ts'
+import { counter } from './plugins.ts'
+
+const properties = { 'value.converter': 'StringConverter' }
+
+/** It starts and stops slowly. */
+function slowSink(events: string[]) {
+  return sinkConnector({
+    className: 'test.SlowConnector',
+    settings: { label: setting.string({ doc: '' }) },
+    async start() {
+      await sleep(200)
+      return { taskConfigs: (count: number) => Array.from({ length: count }, () => ({})) }
+    },
+    task({ label }) {
+      events.push(`start ${label}`)
+      return {
+        put: (records) => void events.push(...records.map(() => `put ${label}`)),
+        async stop() {
+          await sleep(200)
+          events.push(`stop ${label}`)
+        },
+      }
+    },
+  })
+}
+
+test('a change during a pause applies to the backlog, and old tasks stop first', async () => {
+  await using kafka = await startKafka({ topics: ['in'] })
+  const events: string[] = []
+  await using connect = await testConnect(kafka, { plugins: [slowSink(events)], properties })
+  const config = { 'connector.class': 'Slow', topics: 'in', label: 'old' }
+  await connect.run('s', config)
+  await connect.request('PUT', '/connectors/s/pause')
+  await connect.until(() => connect.states('s').every((state) => state === 'PAUSED'))
+  // A poll that began before the pause has ended.
+  await sleep(500)
+  await kafka.produce('in', 'a')
+  await connect.request('PUT', '/connectors/s/config', {
+    ...config,
+    label: 'new',
+    'tasks.max': '2',
+  })
+  await connect.request('PUT', '/connectors/s/resume')
+  await connect.until(() => events.includes('put new'))
+  assert.deepEqual([...new Set(events)], ['start old', 'stop old', 'start new', 'put new'])
+})
+
+test('a variable that the connector divides among its tasks is rejected', async (t) => {
+  process.env['SAMSA_TEST_LANES'] = 'a,b'
+  t.after(() => delete process.env['SAMSA_TEST_LANES'])
+  await using kafka = await startKafka({ topics: ['out'] })
+  await using connect = await testConnect(kafka, {
+    plugins: [counter],
+    properties: {
+      ...properties,
+      'config.providers': 'env',
+      'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+    },
+  })
+  await connect.request('PUT', '/connectors/c/config', {
+    'connector.class': 'Counter',
+    topic: 'out',
+    lanes: '${env:SAMSA_TEST_LANES}',
+    'tasks.max': '2',
+  })
+  await connect.until(() => connect.states('c').includes('FAILED'))
+  assert.match(connect.worker.status('c')?.connector.trace ?? '', /divides lanes among its tasks/)
+})

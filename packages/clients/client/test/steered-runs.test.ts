@@ -44,6 +44,25 @@ test('a seek to its own record keeps the earlier records of other keys', async (
   )
 })
 
+test('of two handlers that go back to their own records, the earlier record counts', async () => {
+  await using consumer = member('two-seeks')
+  const handled = new Set<number>()
+  const [begun, sought] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+  const failing = new Set([50, 53])
+  consumer.run({
+    orderedBy: 'key',
+    concurrency: 4,
+    async eachRecord({ offset }) {
+      if (!failing.delete(offset)) return void handled.add(offset)
+      if (offset === 53) begun.resolve()
+      await (offset === 50 ? begun : sought).promise
+      consumer.seek(place, offset)
+      sought.resolve()
+    },
+  })
+  await until(() => handled.size === COUNT, 'all records are handled')
+})
+
 test('a seek does not commit an earlier record that is deferred', async () => {
   const consumer = member('deferred')
   let [last, hasSought] = [-1, false]
@@ -83,14 +102,17 @@ test('a handler may unsubscribe, and the position at the revocation follows the 
     revoked: async () => position.resolve(await consumer.position(place)),
   })
   let handled = 0
-  consumer.run({
+  const run = consumer.run({
     async eachRecord() {
       await sleep(10)
-      if (++handled === 3) await consumer.unsubscribe()
+      if (++handled !== 3) return
+      await consumer.unsubscribe()
+      assert.throws(() => consumer.subscribe('other'), /unsubscribe\(\) has not finished/)
     },
   })
   assert.equal(await position.promise, handled)
   await consumer.close()
+  await run.finished
   assert.ok(handled < COUNT)
   assert.ok((await broker.groups.lag('position', 'in')) >= COUNT - handled)
 })

@@ -38,6 +38,26 @@ test('a timer of a handler that has ended waits for the close', async () => {
   assert.equal(consumer.groupMetadata().memberId, '')
 })
 
+test('a timer of a handler that has ended waits for the next handler too', async () => {
+  await broker.createTopic('two')
+  await broker.produce('two', ['a', 'b'])
+  await using kafka = broker.client()
+  const consumer = member(kafka, 'next')
+  consumer.subscribe('two')
+  const closed = Promise.withResolvers<void>()
+  const handled: number[] = []
+  consumer.run({
+    async eachRecord({ offset }) {
+      if (offset === 0) setTimeout(() => closed.resolve(kafka.close()), 20)
+      else await sleep(100)
+      handled.push(offset)
+    },
+  })
+  await closed.promise
+  assert.equal(await broker.groups.lag('next', 'two'), 2 - handled.length)
+  assert.equal(consumer.groupMetadata().memberId, '')
+})
+
 test('a handler that fails by the signal of its run leaves no dead letter', async () => {
   await using kafka = broker.client()
   const stop = new AbortController()

@@ -93,6 +93,7 @@ export class ConsumerEngine {
   /** The iteration that was used last. */
   #reader: Reader | undefined
   #isClosing = false
+  #unsubscribes = 0
   readonly startedAtMs: number
   #lastPollAtMs = -1
   /** When timers and sockets could run last. */
@@ -221,6 +222,15 @@ export class ConsumerEngine {
     this.commits?.start()
     this.#membership.subscribed(this.ownership)
     this.wakeup.ring()
+  }
+
+  /** An `unsubscribe` that is under way would erase a new subscription. */
+  mustTakeSubscription(): void {
+    this.mustBeOpen()
+    if (this.#unsubscribes > 0)
+      throw new ConsumerStateError(
+        'unsubscribe() has not finished, and cannot while a handler runs. subscribe() alone replaces the subscription',
+      )
   }
 
   /** A loop that is stopped by abort() and close() ends alike, whether or not it was in a poll. */
@@ -401,9 +411,11 @@ export class ConsumerEngine {
     timeoutMs = this.settings.defaultApiTimeoutMs,
     signal,
   }: Limits): Promise<void> {
-    if (this.subscription.usesGroup)
-      await this.#release('default', new Deadline(this.cluster.world.clock, { timeoutMs, signal }))
-    else {
+    if (this.subscription.usesGroup) {
+      const deadline = new Deadline(this.cluster.world.clock, { timeoutMs, signal })
+      this.#unsubscribes++
+      await this.#release('default', deadline).finally(() => this.#unsubscribes--)
+    } else {
       this.watch.stop()
       this.subscription.clear()
     }

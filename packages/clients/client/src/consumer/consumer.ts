@@ -103,7 +103,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
     listener: RebalanceListener = {},
   ): void {
     const { subscription, settings } = this.#engine
-    this.#engine.mustBeOpen()
+    this.#engine.mustTakeSubscription()
     checkSubscription(topics, listener)
     if (topics instanceof SubscriptionPattern) {
       if (settings.groupProtocol !== 'consumer') {
@@ -145,7 +145,7 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
    */
   assign(partitions: readonly (TopicPartition & { readonly offset?: number })[]): void {
     const { subscription, commits, nowMs } = this.#engine
-    this.#engine.mustBeOpen()
+    this.#engine.mustTakeSubscription()
     subscription.change({ by: 'assignment' })
     subscription.assign(partitions, nowMs)
     if (partitions.length === 0) subscription.clear()

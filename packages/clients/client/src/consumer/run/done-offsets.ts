@@ -43,7 +43,12 @@ export class DoneOffsets {
 
   /** The offset that can be committed now. */
   get committable(): number {
-    let offset = this.#committable
+    return Math.min(this.#committable, this.firstDeferred)
+  }
+
+  /** Infinity if no record is deferred. */
+  get firstDeferred(): number {
+    let offset = Infinity
     for (const deferred of this.#deferred) offset = Math.min(offset, deferred.offset)
     return offset
   }
@@ -61,9 +66,9 @@ export class DoneOffsets {
     return this.#done.values().reduce((a, b) => Math.max(a, b), this.#committable)
   }
 
-  /** Its successor after a seek to `start`. The records before `keptBefore` stay deferred. */
-  restarted(start: number, keptBefore: number): DoneOffsets {
-    for (const entry of this.#deferred) if (entry.offset >= keptBefore) this.#deferred.delete(entry)
+  /** Its successor after a seek to `start`. The records before it stay deferred. */
+  restarted(start: number): DoneOffsets {
+    for (const entry of this.#deferred) if (entry.offset >= start) this.#deferred.delete(entry)
     const next = new DoneOffsets(start)
     next.#deferred = this.#deferred
     return next

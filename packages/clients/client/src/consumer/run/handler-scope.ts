@@ -4,17 +4,43 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import type { Cluster } from '../../cluster.ts'
 import type { ConsumerEngine } from '../consumer-engine.ts'
 
-/** A timer that a handler has set inherits the scope, and may outlive the handler. */
-const scopes = new AsyncLocalStorage<{ engine: ConsumerEngine | undefined } | undefined>()
+/** A timer that a handler has set inherits its scope, so a scope ends with its handler. */
+interface Scope {
+  engine: ConsumerEngine | undefined
+}
+const scopes = new AsyncLocalStorage<Scope | undefined>()
 
-/** Runs `work`, which calls handlers of this consumer and never rejects. */
-export async function asHandlerOf(
-  engine: ConsumerEngine,
-  work: () => Promise<void>,
-): Promise<void> {
-  const scope: { engine: ConsumerEngine | undefined } = { engine }
-  await scopes.run(scope, work)
-  scope.engine = undefined
+/**
+ * The scopes of handlers that are called one after another. Synchronous ones share a scope, because
+ * entering one costs as much as a short handler.
+ */
+export class HandlerScopes {
+  readonly #engine: ConsumerEngine
+  /** Undefined once a handler has returned a promise. */
+  #shared: Scope | undefined = { engine: undefined }
+
+  constructor(engine: ConsumerEngine) {
+    this.#engine = engine
+  }
+
+  /** Runs the loop that makes the calls. */
+  around<T>(loop: () => T): T {
+    return scopes.run(this.#shared, loop)
+  }
+
+  call(handler: () => true | Promise<boolean>): true | Promise<boolean> {
+    const scope = this.#shared ?? { engine: undefined }
+    scope.engine = this.#engine
+    const outcome = scope === this.#shared ? handler() : scopes.run(scope, handler)
+    if (outcome === true) {
+      scope.engine = undefined
+      return true
+    }
+    this.#shared = undefined
+    const end = (): void => (scope.engine = undefined)
+    outcome.then(end, end)
+    return outcome
+  }
 }
 
 /** Whether the current call comes from a running handler of this consumer. */

@@ -117,6 +117,8 @@ export class WorkSource<K, V> implements ReaderQueue {
   #seeks: number
   /** The last seek has left the unfinished records before this offset in place. */
   #keptBefore = -1
+  /** The offset of a seek whose records have not been queued yet. */
+  #target = Infinity
 
   constructor(state: PartitionState, start: number, load: RunLoad) {
     this.#load = load
@@ -193,10 +195,16 @@ export class WorkSource<K, V> implements ReaderQueue {
    * Discards the queued records after a seek. Those that later ones have overtaken stay, if they are
    * before the new position: one after another, they would have been handled by now.
    */
-  sought(): void {
+  sought(nowMs: number): void {
     const { state, done } = this
     const lanes = [...this.lanes.values()]
     const started = Math.max(done.furthest, ...lanes.map(({ current }) => offsetOf(current, -1)))
+    // Concurrent handlers that each go back to their own record: the later one must not skip the
+    // record of the earlier one.
+    const isInHandlers = this.#load.unit === 'key' && this.busySince.size > 0 && state.hasPosition
+    if (isInHandlers && this.#target < state.position && state.position <= started + 1)
+      state.seek(this.#target, -1, nowMs)
+    this.#target = state.hasPosition ? state.position : Infinity
     this.#keptBefore = state.hasPosition ? Math.min(state.position, started) : -1
     for (const lane of lanes) lane.keepBefore(this.#keptBefore)
   }
@@ -208,15 +216,19 @@ export class WorkSource<K, V> implements ReaderQueue {
 
   /** Moves the position back to the first record that was not handled, for the next reader. */
   rewind(nowMs: number): void {
-    const { committable } = this.done
-    if (committable >= 0 && committable < (this.isSought ? this.#keptBefore : this.state.position))
-      this.state.seek(committable, -1, nowMs)
+    const { state, done } = this
+    const isLeftBehind = this.isSought
+      ? done.committable < this.#keptBefore ||
+        (state.hasPosition && done.firstDeferred < state.position)
+      : done.committable < state.position
+    if (isLeftBehind && done.committable >= 0) state.seek(done.committable, -1, nowMs)
   }
 
   /** Continues with the first records after a seek. No handler may be running. */
   restart(start: number): void {
-    this.done = this.done.restarted(start, this.#keptBefore)
+    this.done = this.done.restarted(start)
     this.#keptBefore = -1
+    this.#target = Infinity
     this.fetchEnds.length = 0
     this.#seeks = this.state.seeks
   }

@@ -16,7 +16,7 @@ import { isTracingPending, loadTracing } from '../../tracing.ts'
 import { RebalanceInProgressError } from '../consumer-errors.ts'
 import { LAST_COMMIT_MS } from '../positions/commits.ts'
 import { HandlerCalls, hasLeft } from './handler-calls.ts'
-import { asHandlerOf, isCalledByHandler } from './handler-scope.ts'
+import { HandlerScopes, isCalledByHandler } from './handler-scope.ts'
 import { WorkSource } from './lane.ts'
 import type { Work, Lane, RunLoad } from './lane.ts'
 import { checkRunOptions } from './run-options.ts'
@@ -252,7 +252,8 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
       }
       lane.isBusy = true
       this.#busyHandlers++
-      void asHandlerOf(this.#engine, () => this.#work(lane))
+      const scopes = new HandlerScopes(this.#engine)
+      void scopes.around(() => this.#work(lane, scopes))
     }
   }
 
@@ -260,7 +261,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
    * Handles the records of a lane one after another. Stops from time to time if other lanes are
    * waiting.
    */
-  async #work(lane: Lane<K, V>): Promise<void> {
+  async #work(lane: Lane<K, V>, scopes: HandlerScopes): Promise<void> {
     const { source } = lane
     const { clock } = this.#engine.cluster.world
     const isBatch = this.takesBatches
@@ -270,7 +271,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
       for (let work = lane.shift(); work !== undefined; work = lane.shift()) {
         lane.current = work
         const startMs = isBatch ? clock.monotonicMs() : 0
-        const outcome = this.#calls.handle(work, lane)
+        const outcome = scopes.call(() => this.#calls.handle(work, lane))
         if (outcome !== true) {
           if (!(await outcome)) break
           source.busySince.set(lane, clock.monotonicMs())
@@ -407,7 +408,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
 
   sought({ topic, partition }: TopicPartition): void {
     const source = this.#sources.get(partitionKey(topic, partition))
-    if (source?.isSought === true) source.sought()
+    if (source?.isSought === true) source.sought(this.#engine.nowMs)
   }
 
   resumed(): void {

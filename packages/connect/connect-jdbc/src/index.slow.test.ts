@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { DatabaseSync } from 'node:sqlite'
 import { test } from 'node:test'
 import { parseSettings, testConnect } from '@samsa/connect'
 import { startKafka } from '@samsa/testing'
@@ -123,4 +124,42 @@ test('a sink that fails in the background commits what it has written, and no mo
   await connect.run('copy', { ...config, 'errors.tolerance': 'all', 'errors.log.enable': true })
   await connect.until(async () => (await rig.sql('SELECT max(id) FROM $t')).includes('1999'))
   assert.deepEqual(await rig.sql('SELECT count(*), count(DISTINCT id) FROM $t'), ['1999|1999'])
+})
+
+test('a partition that waits for a parent row continues after a rebalance', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-jdbc-'))
+  const url = `jdbc:sqlite:${folder.path}/test.db`
+  using database = new DatabaseSync(`${folder.path}/test.db`, { timeout: 10_000 })
+  database.exec(`CREATE TABLE parent (id INT PRIMARY KEY, p INT);
+    CREATE TABLE child (id INT PRIMARY KEY, p INT REFERENCES parent (id))`)
+  const fields = ['id', 'p'].map((field) => ({ field, type: 'int32' }))
+  const row = (id: number): string =>
+    JSON.stringify({ schema: { type: 'struct', fields }, payload: { id, p: 1 } })
+  // More than the sink holds before it pauses the partition.
+  const children = Array.from({ length: 12_000 }, (_, id) => row(id))
+  await using kafka = await startKafka({ topics: ['parent', 'child'] })
+  await kafka.produce('child', children)
+  await using connect = await testConnect(kafka, { plugins: [jdbcSink] })
+  await connect.run('family', {
+    'connector.class': jdbcSink.className,
+    topics: 'parent,child',
+    'connection.url': url,
+    'insert.mode': 'upsert',
+    'primary.key.mode': 'record_value',
+    'primary.key.fields': 'id',
+    'value.converter': 'JsonConverter',
+    'value.converter.schemas.enable': 'true',
+    'constraint.wait.ms': '600000',
+    'consumer.override.metadata.max.age.ms': '100',
+  })
+  const read = async (): Promise<number> => {
+    const metrics = await (await connect.request('GET', '/metrics')).text()
+    return Number(/_sink_record_send_total\{.*\} (\d+)/.exec(metrics)?.[1])
+  }
+  await connect.until(async () => (await read()) >= 10_000)
+  await using client = kafka.client()
+  ;(await client.admin().createPartitions({ parent: { total: 2 } })).all()
+  await client.producer().send({ topic: 'parent', partition: 1, value: row(1) })
+  const written = database.prepare('SELECT count(*) AS count FROM child')
+  await connect.until(() => written.get()?.['count'] === children.length)
 })

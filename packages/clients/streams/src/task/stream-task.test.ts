@@ -305,7 +305,7 @@ test('a sink after an asynchronous step fails like any other', async () => {
       builder
         .stream('in')
         .mapValues(async (value) => value)
-        .to((_key, value) => (value === 'none' ? assert.fail('boom') : String(value))),
+        .to((_key, value) => (value === 'none' ? assert.fail('boom') : value)),
     { processingExceptionHandler: 'continue', errorsDeadLetterQueueTopicName: 'dead' },
   )
   add('in', 'a=none', 'a=o/t', 'a=out')

@@ -178,7 +178,8 @@ export class WorkSource<K, V> implements ReaderQueue {
   get committable(): number {
     const { state, done } = this
     if (!this.isSought) return done.committable
-    return state.hasPosition ? Math.min(done.committable, state.position) : -1
+    // The position moves on when records are taken, a moment before they are queued.
+    return state.hasPosition ? Math.min(done.committable, state.position, this.#target) : -1
   }
 
   /**

@@ -259,8 +259,9 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
   }
 
   /**
-   * Stops the listeners, sends the waiting records and closes all connections. A call from a handler
-   * returns at once, and the application closes after the handler. That of a share group must not await it.
+   * Stops the listeners, sends the waiting records and closes all connections. A call from a
+   * handler returns at once, and the application closes after the handler. The handler of a share
+   * group must not await it.
    */
   async close(): Promise<void> {
     const closing = (this.#closing ??= toolkit.outsideHandlers(() => this.#close()))

@@ -10,14 +10,19 @@ interface Scope {
 }
 const scopes = new AsyncLocalStorage<Scope | undefined>()
 
+/** A call that is shorter has hardly waited for the event loop, so no timer has fired within it. */
+const FAST_MS = 0.05
+const FAST_CALLS = 16
+
 /**
- * The scopes of handlers that are called one after another. Synchronous ones share a scope, because
- * entering one costs as much as a short handler.
+ * The scopes of handlers that are called one after another. After many fast calls they share one,
+ * because entering a scope costs more than such a call.
  */
 export class HandlerScopes {
   readonly #engine: ConsumerEngine
-  /** Undefined once a handler has returned a promise. */
-  #shared: Scope | undefined = { engine: undefined }
+  readonly #shared: Scope = { engine: undefined }
+  #current = this.#shared
+  #fastCalls = 0
 
   constructor(engine: ConsumerEngine) {
     this.#engine = engine
@@ -28,18 +33,18 @@ export class HandlerScopes {
     return scopes.run(this.#shared, loop)
   }
 
-  call(handler: () => true | Promise<boolean>): true | Promise<boolean> {
-    const scope = this.#shared ?? { engine: undefined }
-    scope.engine = this.#engine
-    const outcome = scope === this.#shared ? handler() : scopes.run(scope, handler)
-    if (outcome === true) {
-      scope.engine = undefined
-      return true
-    }
-    this.#shared = undefined
-    const end = (): void => (scope.engine = undefined)
-    outcome.then(end, end)
-    return outcome
+  call<T>(handler: () => T): T {
+    if (this.#fastCalls < FAST_CALLS)
+      return scopes.run((this.#current = { engine: this.#engine }), handler)
+    this.#current = this.#shared
+    this.#current.engine = this.#engine
+    return handler()
+  }
+
+  /** The last call has ended, after a wait of at most `waitedMs`. */
+  end(waitedMs: number): void {
+    this.#current.engine = undefined
+    this.#fastCalls = waitedMs < FAST_MS ? Math.min(FAST_CALLS, this.#fastCalls + 1) : 0
   }
 }
 

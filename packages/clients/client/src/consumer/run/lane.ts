@@ -4,6 +4,7 @@ import type { PartitionRecords } from '../records/consumer-records.ts'
 import type { PartitionState } from '../positions/partition-state.ts'
 import type { ReaderQueue } from '../fetch/reader-queues.ts'
 import { DoneOffsets } from './done-offsets.ts'
+import type { HandlerScopes } from './handler-scope.ts'
 import type { RecordContext } from './run-options.ts'
 
 /** The argument of a handler: one record, or a batch. */
@@ -32,6 +33,7 @@ export class Lane<K, V> {
   current: Work<K, V> | undefined
   /** The context of first attempts; the run creates it. */
   context: RecordContext | undefined
+  scopes: HandlerScopes | undefined
 
   constructor(source: WorkSource<K, V>) {
     this.source = source

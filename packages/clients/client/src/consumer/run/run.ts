@@ -252,7 +252,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
       }
       lane.isBusy = true
       this.#busyHandlers++
-      const scopes = new HandlerScopes(this.#engine)
+      const scopes = (lane.scopes ??= new HandlerScopes(this.#engine))
       void scopes.around(() => this.#work(lane, scopes))
     }
   }
@@ -266,15 +266,19 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     const { clock } = this.#engine.cluster.world
     const isBatch = this.takesBatches
     let handled = 0
-    source.busySince.set(lane, clock.monotonicMs())
+    let sinceMs = clock.monotonicMs()
+    source.busySince.set(lane, sinceMs)
     try {
       for (let work = lane.shift(); work !== undefined; work = lane.shift()) {
         lane.current = work
         const startMs = isBatch ? clock.monotonicMs() : 0
         const outcome = scopes.call(() => this.#calls.handle(work, lane))
-        if (outcome !== true) {
+        if (outcome === true) scopes.end(0)
+        else {
           if (!(await outcome)) break
-          source.busySince.set(lane, clock.monotonicMs())
+          const nowMs = clock.monotonicMs()
+          scopes.end(nowMs - sinceMs)
+          source.busySince.set(lane, (sinceMs = nowMs))
         }
         if (isBatch && work instanceof PartitionRecords)
           this.#size.processed(work.count, clock.monotonicMs() - startMs)
@@ -295,6 +299,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
       if (!hasLeft(source, error)) this.#failure ??= { error }
       this.#engine.wakeup.ring()
     } finally {
+      scopes.end(0)
       source.busySince.delete(lane)
       lane.current = undefined
       lane.isBusy = false

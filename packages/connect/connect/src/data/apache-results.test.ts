@@ -31,7 +31,7 @@ test("transforms, predicates and converters give Apache Kafka's results for rand
     'a time must fit its format': 36,
     'seconds have a decimal fraction': 24,
     'an early date keeps its day': 15,
-    'a header keeps its text': 98,
+    'a header keeps its text': 99,
     'no JSON follows the value': 15,
     'a decimal needs no schema': 30,
     'a JSON number keeps its digits and its sign': 5,

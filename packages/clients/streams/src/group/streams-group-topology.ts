@@ -34,15 +34,14 @@ export function groupTopology({
       inputs.filter((topic) => !plan.repartitionTopics.has(topic)),
       inputs.filter(isRepartition),
     ]
-    const patterns = sourcesOf(subtopology).flatMap(({ topics }) =>
-      topics instanceof RegExp ? [topics] : [],
-    )
-    const indexes = (topics: readonly (string | RegExp)[], group: typeof topics): number[] =>
+    const indexes = (topics: readonly string[], group: readonly unknown[]): number[] =>
       topics.flatMap((topic, index) => (group.includes(topic) ? [index] : []))
     return {
       subtopologyId: String(subtopology.id),
       sourceTopics: sources,
-      sourceTopicRegex: patterns.map(({ source }) => source),
+      sourceTopicRegex: sourcesOf(subtopology).flatMap(({ topics }) =>
+        topics instanceof RegExp ? [topics.source] : [],
+      ),
       stateChangelogTopics: subtopology.stores
         .flatMap((store) => (store.isSourceChangelog ? [] : (store.changelogTopic ?? [])))
         .sort()
@@ -56,10 +55,10 @@ export function groupTopology({
         .sort(),
       repartitionSourceTopics: repartitions.map(describeTopic),
       copartitionGroups: plan.copartitionGroups
-        .filter((group) => indexes([...inputs, ...patterns], group).length > 0)
+        .filter((group) => inputs.some((topic) => group.includes(topic)))
         .map((group) => ({
           sourceTopics: indexes(sources, group),
-          sourceTopicRegex: indexes(patterns, group),
+          sourceTopicRegex: [],
           repartitionSourceTopics: indexes(repartitions, group),
         })),
     }

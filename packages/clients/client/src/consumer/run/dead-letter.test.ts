@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
+import { DEAD_LETTER_FORMATS } from './dead-letter-formats.ts'
 import { readDeadLetter } from './dead-letter.ts'
 import type { DeadLetter } from './dead-letter.ts'
+import { HEADERS } from './run-options.ts'
 
 /** Headers that the respective software has written, with shortened stack traces. */
 const recorded: Readonly<Record<string, readonly (readonly [string, string])[]>> = JSON.parse(
@@ -108,4 +110,9 @@ test('a record without these headers is not a dead letter, and the last of sever
     ...readHeaders(['__streams.errors.topic', null], ['__streams.errors.partition', '-1']).headers,
   )
   assert.deepEqual(details(readDeadLetter(twice)), { writtenBy: 'streams' })
+})
+
+test('our format covers all our headers, so that a redrive removes them', () => {
+  const own = DEAD_LETTER_FORMATS.find(({ writtenBy }) => writtenBy === 'client')
+  for (const name of Object.values(HEADERS)) assert.ok(own?.headers.test(name), name)
 })

@@ -96,7 +96,7 @@ export async function bundle(folder: string, target: string, banner: string): Pr
     // None of it is our code, and a quarter of it would be white space.
     const minify = { compress: false, mangle: false }
     const file = `${target}/${KEYSTORES.file}`
-    chunks.push(...(await write({ input: KEYSTORES.entry }, { file, minify })))
+    chunks.push(...(await write({ input: KEYSTORES.entry }, { file, minify, strict: 'auto' })))
   }
   writeNotices(
     chunks.flatMap(({ moduleIds }) => moduleIds),
@@ -129,6 +129,8 @@ async function write(
   }
   // The docstrings are in the declarations.
   const written = await build.write({
+    // As the sources, which are ES modules.
+    strict: true,
     ...output,
     ...split,
     format: 'cjs',

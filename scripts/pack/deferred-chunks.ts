@@ -124,7 +124,8 @@ export function linkChunk(code: string, name: string, chunks: RenderedChunk[]): 
       ({ name: chunk, fileName }) =>
         `\t"${chunk}": { file: "${fileName}", load: () => require("./${fileName}") },\n`,
     )
-  return `const chunkFiles = {\n${files.join('')}};${CHUNK_LOADER}${linked}`
+  // The directive only counts as the first statement.
+  return `"use strict";\nconst chunkFiles = {\n${files.join('')}};${CHUNK_LOADER}${linked}`
 }
 
 function namesDeclared(statement: Node): string[] {

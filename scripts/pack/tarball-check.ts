@@ -38,6 +38,10 @@ export function tarballFaults(tarball: string): string[] {
     ...files
       .filter((file) => !ALLOWED.test(file))
       .map((file) => `${tarball} has ${file}, which is not needed`),
+    ...files
+      .filter((file) => /^dist\/(index|core|main)\.js$/.test(file))
+      .filter((file) => !/^["']use strict/.test(read(file)))
+      .map((file) => `${tarball} has ${file}, which is not in strict mode as its sources are`),
     ...undeclared(manifest, code).map(
       (name) => `${tarball} loads ${name}, which its manifest does not name`,
     ),

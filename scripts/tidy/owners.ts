@@ -51,7 +51,7 @@ const OWNED: readonly Ownership[] = [
       // Only with `young.generation.limit.enabled`, which is off by default.
       'packages/clients/streams/src/instance/kafka-streams.ts',
     ],
-    code: /\b(limitYoungGeneration|honorThreadHeapLimits|optimizeEarly|tuneForConnectorTasks)\b/,
+    code: /\b(limitYoungGeneration|honorThreadHeapLimits|optimizeEarly|collectLessOften|tuneForConnectorTasks)\b/,
     what: 'a library must not change the flags of V8 in the process of its user',
   },
   {

@@ -15,6 +15,7 @@ export type { NodeWorld, NodeWorldOptions } from './world.ts'
 export { systemKerberos } from './kerberos/kerberos.ts'
 export { NodeTlsContext } from './tls/tls-context.ts'
 export {
+  collectLessOften,
   honorThreadHeapLimits,
   limitYoungGeneration,
   optimizeEarly,

@@ -51,6 +51,31 @@ test('the heap limit of a thread can apply although the process has a larger one
   assert.ok(before >= 900 && after < 32, output)
 })
 
+test('a heap that grows by a third after a quiet time needs no full collection', () => {
+  const fullCollections = (setUp: string): number => {
+    const program = `
+      import { GCProfiler } from 'node:v8'
+      import { collectLessOften } from '${import.meta.resolve('./v8-flags.ts')}'
+      ${setUp}
+      globalThis.live = Array.from({ length: 1e6 }, (_, id) => ({ id }))
+      gc({ type: 'major', execution: 'sync', flavor: 'last-resort' })
+      const profiler = new GCProfiler()
+      profiler.start()
+      for (let round = 0; round < 60; round++) {
+        globalThis.survivor = new Array(32768).fill(round)
+        gc({ type: 'minor' })
+        await new Promise(setImmediate)
+      }
+      const full = profiler.stop().statistics.filter(({ gcType }) => gcType !== 'Scavenge')
+      console.log(String(full.length))`
+    const flags = ['--expose-gc', '--max-semi-space-size=4', '--no-memory-reducer']
+    const args = [...flags, '--input-type=module', '--eval', program]
+    return Number(execFileSync(process.execPath, args, { encoding: 'utf8' }))
+  }
+  assert.ok(fullCollections('') > 0)
+  assert.equal(fullCollections('collectLessOften()'), 0)
+})
+
 test('this V8 knows each flag; it would ignore another one, with a message', () => {
   const known = execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' })
   const source = readFileSync(new URL('./v8-flags.ts', import.meta.url), 'utf8')

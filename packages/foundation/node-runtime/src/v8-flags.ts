@@ -75,6 +75,14 @@ export function optimizeEarly(): void {
 }
 
 /**
+ * Lets each heap double between two full collections. Under light load V8 would begin the next one
+ * after a few MiB, and those pauses would be the p99 of a node (docs/internals/adr/0098).
+ */
+export function collectLessOften(): void {
+  setFlagsFromString('--heap-growing-percent=100')
+}
+
+/**
  * Call it before the thread of a connector's task starts. Without it a busy task spends a third of
  * its time in full collections.
  */

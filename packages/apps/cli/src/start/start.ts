@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import type { BrokerConfig, LoadedConfig } from '@samsa/config'
 import {
   createLogging,
+  collectLessOften,
   honorThreadHeapLimits,
   limitYoungGeneration,
   optimizeEarly,
@@ -55,6 +56,7 @@ export async function startNodeCommand(terminal: Terminal, options: StartOptions
   limitYoungGeneration()
   honorThreadHeapLimits()
   optimizeEarly()
+  collectLessOften()
   if (options.supervised === true) stopWithParent(terminal)
   const { loaded, httpPort } = await configure(options)
   const { config } = loaded

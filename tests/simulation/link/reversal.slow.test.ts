@@ -232,3 +232,38 @@ for (const seed of [1, 2, 3])
       }
     })
   })
+
+test('a new leader goes on with a truncated mirror whose first records the source had compacted', async () => {
+  const config = { 'log.cleaner.backoff.ms': '500' }
+  const clusters = new LinkedClusters(1, { size: 3, isReversible: true, config })
+  await clusters.nodes.ready()
+  await clusters.nodes.client(async (_, world) => {
+    const [source, target] = [clusters.kafka('source', world), clusters.kafka('target', world)]
+    const { old, run, verify } = reversalOf(clusters, world)
+    const send = async (kafka: typeof source, value: string): Promise<void> => {
+      await kafka.producer({ enableIdempotence: false }).send({ ...ORDERS, key: 'key', value })
+      await sleep(world.clock, 3000)
+    }
+    const configs = {
+      'cleanup.policy': 'compact',
+      'segment.ms': '1000',
+      'min.cleanable.dirty.ratio': '0.01',
+    }
+    await source.admin().createTopics([{ name: 'orders', partitions: 1, configs }])
+    await send(source, 'copied')
+    const links = await clusters.link(world)
+    await sleep(world.clock, 10_000)
+    await links.setState('old', [], { state: 'promoted' })
+    await sleep(world.clock, 2000)
+    await send(source, 'stranded')
+    for (const value of ['a', 'b', 'c']) await send(target, value)
+    await run()
+    for (const id of [1, 2, 3]) {
+      await clusters.restart(id, world)
+      await sleep(world.clock, 20_000)
+      const [status] = (await old.view('back')).mirrors[0]?.partitions ?? []
+      assert.deepEqual([status?.state, status?.problem], ['mirroring', undefined])
+    }
+    assert.deepEqual((await verify()).differences, [])
+  })
+})

@@ -1,7 +1,7 @@
 import type { Mirror, MirrorPartitionStatus, Truncation } from '@samsa/config'
 import type { PartitionLog } from '@samsa/log'
 import type { Clock, Logger } from '@samsa/ports'
-import { buildEndTxnMarker } from '@samsa/protocol'
+import { BatchReader, buildEndTxnMarker } from '@samsa/protocol'
 import { FIRST_MIRRORED_PRODUCER_ID, MirrorLog } from '@samsa/replication'
 import { present } from '@samsa/stdx'
 import { code } from '../base/error-codes.ts'
@@ -180,7 +180,10 @@ export class MirrorPartition {
     const log = this.#local
     const { logStartOffset, logEndOffset } = log
     const formerEnd = log.endOffsetForEpoch(leaderEpoch)?.endOffset ?? logEndOffset
-    if (formerEnd <= Math.max(offset, logStartOffset)) return
+    const fromOffset = Math.max(offset, logStartOffset)
+    // On a follower an epoch begins with its first batch. So a gap that the source's cleaner has left
+    // before that batch counts for the former epoch.
+    if (formerEnd <= fromOffset || this.#nextBatchEpoch(fromOffset) > leaderEpoch) return
     if (logEndOffset > endOffset || this.leaderEpoch <= leaderEpoch) {
       this.#truncationProblem = 'It has changed since samsa link reverse compared it.'
       return
@@ -191,6 +194,13 @@ export class MirrorPartition {
       toOffset: logEndOffset,
     })
     this.partition.leader.truncateTo(log, offset)
+  }
+
+  /** The leader epoch of the first batch from this offset on; -1 if none can be read. */
+  #nextBatchEpoch(offset: number): number {
+    const read = this.#local.read(offset, 1, { isolation: 'logEnd', minOneMessage: true })
+    const batch = 'records' in read ? new BatchReader(read.records.bytes()).next() : undefined
+    return batch?.partitionLeaderEpoch ?? -1
   }
 
   /** Those whose markers can only come from the source. */

@@ -1,4 +1,4 @@
-import type { AcknowledgementResult, AcknowledgeType, ShareRecord } from '@samsa/client'
+import type { AcknowledgeType, ShareRecord } from '@samsa/client'
 import { assert } from '@samsa/stdx'
 import { valueOf } from './clients.ts'
 import type { ClientProcess, Clients, Contents, Workload } from './clients.ts'
@@ -50,7 +50,15 @@ class Members {
       .shareConsumer({ groupId: 'queue', maxPollRecords: prng.pick([1, 3, 500]) })
       .subscribe('ledger')
     const released = new Set<string>()
-    consumer.onAcknowledged((result) => this.#acknowledged(result, released))
+    // The client also releases records that have waited too long for the handler.
+    const handled = new Set<string>()
+    consumer.onAcknowledged(({ partition, offsets, error }) => {
+      const decided = offsets.filter((offset) => {
+        const place = `${partition}:${offset}`
+        return handled.delete(place) && !released.has(place)
+      })
+      if (error === undefined) this.#confirm(partition, decided)
+    })
     const eachRecord = async (record: ShareRecord): Promise<void> => {
       const { partition, offset, deliveryCount } = record
       assert(
@@ -64,6 +72,7 @@ class Members {
           : prng.pick<AcknowledgeType>(['accept', 'accept', 'accept', 'release', 'reject'])
       if (type === 'accept') this.#accepted[partition]?.set(offset, valueOf(record))
       if (type === 'release') released.add(`${partition}:${offset}`)
+      handled.add(`${partition}:${offset}`)
       record[type]()
     }
     const isAtEnd = (): boolean =>
@@ -94,14 +103,8 @@ class Members {
     }
   }
 
-  #acknowledged(
-    { partition, offsets, error }: AcknowledgementResult,
-    released: ReadonlySet<string>,
-  ): void {
-    if (error !== undefined) return
-    for (const offset of offsets)
-      if (!released.has(`${partition}:${offset}`))
-        (this.#confirmed[partition] ??= [])[offset] = true
+  #confirm(partition: number, offsets: readonly number[]): void {
+    for (const offset of offsets) (this.#confirmed[partition] ??= [])[offset] = true
     const states = committedShareStates(this.#clients.cluster)
     if (states === undefined) return
     this.#confirmed.forEach((confirmed, index) => {

@@ -126,6 +126,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   #dirty = false
   #paused = false
   #isParked = false
+  #isHeld = false
   /** The peer does not read its responses. No request is served until it does. */
   #congested = false
   /** Set while the connection is muted. */
@@ -341,6 +342,17 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#goOn()
   }
 
+  /** Reads and serves nothing until `release`: the listener is not ready, or has no room. */
+  hold(): void {
+    this.#isHeld = true
+    this.#updateReading()
+  }
+
+  release(): void {
+    this.#isHeld = false
+    this.#goOn()
+  }
+
   /** Stops or resumes reading before authentication. */
   park(isParked: boolean): void {
     this.#isParked = isParked
@@ -427,6 +439,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     if (this.#unmuted !== undefined || this.#pipelined?.isFull === true) return false
     return (
       this.#current === undefined &&
+      !this.#isHeld &&
       !this.#congested &&
       !this.#awaitsRoom &&
       !this.#awaitsTurn &&
@@ -539,7 +552,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   }
 
   #updateReading(): void {
-    const isWaiting = this.#awaitsTurn || this.#awaitsRoom || this.#isParked
+    const isWaiting = this.#awaitsTurn || this.#awaitsRoom || this.#isParked || this.#isHeld
     const pauses =
       isWaiting || this.#unmuted !== undefined || this.#unserved.byteLength > MAX_UNSERVED_BYTES
     if (pauses === this.#paused || this.#closed) return

@@ -80,7 +80,7 @@ export class SocketServer {
   #dueTimer: Timer | undefined
   #idleTimer: Timer | undefined
   /** The listeners that are bound but not served yet, with their waiting connections. */
-  readonly #closedGates = new Map<string, Connection[]>()
+  readonly #closedGates = new Map<string, ServerConnection[]>()
   readonly #crowded: (open: number) => void
   #nextIndex = 0
   /** The limit while the heap is full. */
@@ -135,7 +135,7 @@ export class SocketServer {
   open(listener: string): void {
     const waiting = this.#closedGates.get(listener) ?? []
     this.#closedGates.delete(listener)
-    for (const connection of waiting) connection.resume()
+    for (const connection of waiting) connection.release()
     if (this.#idleTimer === undefined && this.#options.maxIdleMs >= 0) this.#scheduleIdleSweep()
   }
 
@@ -209,7 +209,7 @@ export class SocketServer {
     limits.addHost(host)
     this.#connections.add(own)
     if (slot === 'wait') {
-      connection.pause()
+      own.hold()
       this.#waiting.push({ own, dueMs: nowMs + delayMs })
       if (delayMs > 0 && this.#dueTimer === undefined) this.#awaitDue(nowMs)
     } else {
@@ -217,8 +217,8 @@ export class SocketServer {
       if (slot === 'evict') this.#evict(specification.name)
       const gate = this.#closedGates.get(specification.name)
       if (gate !== undefined) {
-        connection.pause()
-        gate.push(connection)
+        own.hold()
+        gate.push(own)
       }
     }
     return {
@@ -304,6 +304,7 @@ export class SocketServer {
   startWaiting(): void {
     const nowMs = this.#options.clock.monotonicMs()
     const overLimit: string[] = []
+    const admitted: ServerConnection[] = []
     this.#waiting = this.#waiting.filter(({ own, dueMs }) => {
       const { listenerName } = own.session
       const limits = this.#options.limitsOf(listenerName)
@@ -311,12 +312,12 @@ export class SocketServer {
       if (slot === 'wait') return true
       if (slot === 'evict') overLimit.push(listenerName)
       limits.take(listenerName)
-      const gate = this.#closedGates.get(listenerName)
-      if (gate === undefined) own.connection.resume()
-      else gate.push(own.connection)
+      const next = this.#closedGates.get(listenerName) ?? admitted
+      next.push(own)
       return false
     })
     // Not within the filter: closing a connection calls this method again.
+    for (const own of admitted) own.release()
     for (const listener of overLimit) this.#evict(listener)
     this.#awaitDue(nowMs)
   }

@@ -3,6 +3,7 @@ import type { BrokerConfig, DynamicBrokerConfig, Endpoint } from '@samsa/config'
 import type { MetricRegistry } from '@samsa/metrics'
 import { throttledLogger } from '@samsa/ports'
 import type { LoggerLevels, World } from '@samsa/ports'
+import { present } from '@samsa/stdx'
 import { requestHeaderVersionOf, MemoryBudget, ServerAuthenticator, Traffic } from '@samsa/wire'
 import type {
   BufferPool,
@@ -123,7 +124,7 @@ export class BrokerServers {
         const known = this.#environments.get(name)
         if (known !== undefined) return known
         const serve = (connection: ServerConnection, request: ServerRequest): void =>
-          this.#receivers.get(name)?.receive(connection, request)
+          present(this.#receivers.get(name), 'the listener is served').receive(connection, request)
         const { receive } = options.hooks
         const intercepted = (connection: ServerConnection, request: ServerRequest): void =>
           receive?.(connection, request, (served) => serve(connection, served))

@@ -1,14 +1,14 @@
 import { apis } from '@samsa/protocol'
 import type { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, Input } from '@samsa/protocol'
 import { isInternalTopic } from '@samsa/stdx'
-import { LATER } from '../requests/api-handler.ts'
 import { cluster, eachOf, one } from '../security/authorization/needs.ts'
 import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
-import type { AddPartitionsResult, PartitionsByTopic } from '../replicas/partitions/transactions.ts'
+import type { AddPartitionsResult } from '../replicas/partitions/transactions.ts'
 import { code } from '../base/error-codes.ts'
-import { gatherInTurns } from '../requests/respond-in-turns.ts'
+import { Gather } from '../base/gather.ts'
+import { handleInTurns } from '../requests/respond-in-turns.ts'
 import { partitionsByTopic } from './partitions-by-topic.ts'
 
 /** The first version that supports PRODUCER_FENCED. */
@@ -56,69 +56,69 @@ export const addPartitionsToTxn = brokerHandler(apis.AddPartitionsToTxn, {
         verifyOnly: false,
         topics: request.v3AndBelowTopics,
       }
-      add(context, transaction, call, (resultsByTopicV3AndBelow) =>
+      const steps = add(context, transaction, call, (resultsByTopicV3AndBelow) =>
         call.reply({ resultsByTopicV3AndBelow }),
       )
-      return LATER
+      return handleInTurns(context, call, steps)
     }
-    const addOne = (
-      transaction: AskedTransaction,
-      done: (result: TransactionResult) => void,
-    ): void =>
-      add(context, transaction, call, (topicResults) =>
-        done({ transactionalId: transaction.transactionalId, topicResults }),
-      )
-    return gatherInTurns(context, call, request.transactions, addOne, (resultsByTransaction) =>
-      call.reply({ resultsByTransaction }),
-    )
+    return handleInTurns(context, call, addAll(context, request.transactions, call))
   },
 })
 
-function add(
+function* addAll(
   context: BrokerContext,
+  transactions: readonly AskedTransaction[],
+  call: Call<typeof AddPartitionsToTxnResponse>,
+): Generator<void, void> {
+  const results = new Gather<TransactionResult>()
+  for (const transaction of transactions) {
+    const done = results.add()
+    yield* add(context, transaction, call, (topicResults) =>
+      done({ transactionalId: transaction.transactionalId, topicResults }),
+    )
+    yield
+  }
+  results.end((resultsByTransaction) => call.reply({ resultsByTransaction }))
+}
+
+/** Adds no partition if one does not exist, or if a client must not write to one. */
+function* add(
+  { metadata, transactions }: BrokerContext,
   asked: AskedTransaction,
   call: Call<typeof AddPartitionsToTxnResponse>,
   done: (results: TopicResults) => void,
-): void {
+): Generator<void, void> {
   const { transactionalId, producerId, producerEpoch, verifyOnly } = asked
-  const topics = partitionsByTopic(asked.topics)
-  const isDenied = (topic: string): boolean =>
-    isInternalTopic(topic) || !call.access.allows('Write', 'Topic', topic)
-  const denied = call.apiVersion < BATCH_VERSION ? [...topics.keys()].filter(isDenied) : []
-  if (denied.length > 0) {
-    done(
-      collectResults(
-        asked.topics,
-        topics,
-        forbidden(context, topics, new Set(denied)),
-        call.apiVersion,
-      ),
-    )
-    return
+  const isFromClient = call.apiVersion < BATCH_VERSION
+  const topics = yield* partitionsByTopic(asked.topics)
+  const rejection: TopicResults[number][] = []
+  let isRejected = false
+  for (const [name, partitions] of topics) {
+    const isDenied =
+      isFromClient && (isInternalTopic(name) || !call.access.allows('Write', 'Topic', name))
+    const codeOf = (partition: number): number => {
+      if (isDenied) return code.TOPIC_AUTHORIZATION_FAILED
+      return metadata.contains(name, partition)
+        ? code.OPERATION_NOT_ATTEMPTED
+        : code.UNKNOWN_TOPIC_OR_PARTITION
+    }
+    const resultsByPartition = partitions.map((partitionIndex) => ({
+      partitionIndex,
+      partitionErrorCode: codeOf(partitionIndex),
+    }))
+    isRejected ||=
+      isDenied ||
+      resultsByPartition.some(
+        (result) => result.partitionErrorCode !== code.OPERATION_NOT_ATTEMPTED,
+      )
+    rejection.push({ name, resultsByPartition })
+    yield
   }
-  context.transactions.addPartitions(
+  if (isRejected) return done(rejection)
+  transactions.addPartitions(
     { transactionalId, producerId, producerEpoch, topics, verifyOnly },
     (result) => done(collectResults(asked.topics, topics, result, call.apiVersion)),
-    call.apiVersion < BATCH_VERSION ? CLIENT_TRANSACTION_VERSION : BROKER_TRANSACTION_VERSION,
-  )
-}
-
-/** The result if a client adds topics to which it must not write. No partition is added then. */
-function forbidden(
-  { metadata }: BrokerContext,
-  topics: PartitionsByTopic,
-  denied: ReadonlySet<string>,
-): AddPartitionsResult {
-  return new Map(
-    Array.from(topics, ([topic, partitions]) => [
-      topic,
-      partitions.map((partition) => {
-        if (denied.has(topic)) return code.TOPIC_AUTHORIZATION_FAILED
-        return metadata.contains(topic, partition)
-          ? code.OPERATION_NOT_ATTEMPTED
-          : code.UNKNOWN_TOPIC_OR_PARTITION
-      }),
-    ]),
+    isFromClient ? CLIENT_TRANSACTION_VERSION : BROKER_TRANSACTION_VERSION,
   )
 }
 

@@ -1,7 +1,7 @@
 import { apis, NO_PRODUCER_EPOCH, NO_PRODUCER_ID } from '@samsa/protocol'
 import type { Input, WriteTxnMarkersRequest, WriteTxnMarkersResponse } from '@samsa/protocol'
 import { pushAll } from '@samsa/stdx'
-import { LATER } from '../requests/api-handler.ts'
+import { handleInTurns } from '../requests/respond-in-turns.ts'
 import { cluster } from '../security/authorization/needs.ts'
 import { brokerHandler } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
@@ -13,25 +13,28 @@ export const writeTxnMarkers = brokerHandler(apis.WriteTxnMarkers, {
   needs: [cluster('ClusterAction', { or: { operation: 'Alter', resource: 'Cluster' } })],
   errorResponse: (request, { errorCode }) => allPartitions(request, errorCode),
   handle(context, request, call) {
-    const markers = request.markers.map(buildMarkers)
     // Kafka cannot create such a marker, and rejects the whole request.
     if (
-      markers.some(
+      request.markers.some(
         ({ producerId, producerEpoch }) =>
           producerId === NO_PRODUCER_ID || producerEpoch === NO_PRODUCER_EPOCH,
       )
     ) {
       return allPartitions(request, code.UNKNOWN_SERVER_ERROR)
     }
-    context.markers.write(markers, (results) => {
-      call.reply({
-        markers: Array.from(byProducer(markers, results), ([producerId, of]) => ({
-          producerId,
-          topics: byTopic(of),
-        })),
+    const write = function* (): Generator<void, void> {
+      const markers: EndMarkers[] = []
+      for (const marker of request.markers) markers.push(yield* buildMarkers(marker))
+      context.markers.write(markers, (results) => {
+        call.reply({
+          markers: Array.from(byProducer(markers, results), ([producerId, of]) => ({
+            producerId,
+            topics: byTopic(of),
+          })),
+        })
       })
-    })
-    return LATER
+    }
+    return handleInTurns(context, call, write())
   },
 })
 
@@ -50,7 +53,9 @@ function allPartitions(
   }
 }
 
-function buildMarkers(marker: WriteTxnMarkersRequest['markers'][number]): EndMarkers {
+function* buildMarkers(
+  marker: WriteTxnMarkersRequest['markers'][number],
+): Generator<void, EndMarkers> {
   const {
     producerId,
     producerEpoch,
@@ -64,7 +69,7 @@ function buildMarkers(marker: WriteTxnMarkersRequest['markers'][number]): EndMar
     coordinatorEpoch,
     commit,
     transactionVersion,
-    topics: partitionsByTopic(
+    topics: yield* partitionsByTopic(
       marker.topics.map(({ name, partitionIndexes }) => ({ name, partitions: partitionIndexes })),
     ),
   }

@@ -233,13 +233,17 @@ for (const seed of [1, 2, 3])
     })
   })
 
-test('a new leader goes on with a truncated mirror whose first records the source had compacted', async () => {
+type Write = (site: 'source' | 'target', value: string) => Promise<void>
+
+/** A promoted link of a topic with one key, to which both sites have written since. */
+async function withCompactedTopic(
+  play: (clusters: LinkedClusters, world: World, write: Write) => Promise<void>,
+): Promise<void> {
   const config = { 'log.cleaner.backoff.ms': '500' }
   const clusters = new LinkedClusters(1, { size: 3, isReversible: true, config })
   await clusters.nodes.ready()
   await clusters.nodes.client(async (_, world) => {
     const [source, target] = [clusters.kafka('source', world), clusters.kafka('target', world)]
-    const { old, run, verify } = reversalOf(clusters, world)
     const send = async (kafka: typeof source, value: string): Promise<void> => {
       await kafka.producer({ enableIdempotence: false }).send({ ...ORDERS, key: 'key', value })
       await sleep(world.clock, 3000)
@@ -257,6 +261,13 @@ test('a new leader goes on with a truncated mirror whose first records the sourc
     await sleep(world.clock, 2000)
     await send(source, 'stranded')
     for (const value of ['a', 'b', 'c']) await send(target, value)
+    await play(clusters, world, (site, value) => send({ source, target }[site], value))
+  })
+}
+
+test('a new leader goes on with a truncated mirror whose first records the source had compacted', () =>
+  withCompactedTopic(async (clusters, world) => {
+    const { old, run, verify } = reversalOf(clusters, world)
     await run()
     for (const id of [1, 2, 3]) {
       await clusters.restart(id, world)
@@ -265,5 +276,22 @@ test('a new leader goes on with a truncated mirror whose first records the sourc
       assert.deepEqual([status?.state, status?.problem], ['mirroring', undefined])
     }
     assert.deepEqual((await verify()).differences, [])
-  })
-})
+  }))
+
+test('records that replace the exported ones under a new leader stop a compacted mirror', () =>
+  withCompactedTopic(async (clusters, world, write) => {
+    const { old, run, verify } = reversalOf(clusters, world)
+    await run(async () => {
+      for (const id of [1, 2, 3]) {
+        await clusters.restart(id, world)
+        await sleep(world.clock, 20_000)
+      }
+      for (const value of ['late', 'later']) await write('source', value)
+      // The cleaner removes the batch with which the mirror would compare its last one.
+      for (const value of ['d', 'e', 'f']) await write('target', value)
+    })
+    const [status] = (await old.view('back')).mirrors[0]?.partitions ?? []
+    assert.equal(status?.state, 'diverged')
+    await run()
+    assert.deepEqual((await verify()).differences, [])
+  }))

@@ -293,6 +293,8 @@ export interface PartitionLog {
   endOffsetForEpoch(
     leaderEpoch: number,
   ): { readonly leaderEpoch: number; readonly endOffset: number } | undefined
+  /** The leader epoch of an offset, also after its record was compacted away; -1 before the first. */
+  epochForOffset(offset: number): number
 
   /** Moves the high watermark, bounded by log start and log end. Returns the one in force. */
   updateHighWatermark(offset: number): number

@@ -176,14 +176,11 @@ export class MirrorPartition {
   }
 
   /** Every new leader does so, since the truncation may not have reached it. */
-  #truncate({ offset, endOffset, leaderEpoch }: Truncation): void {
+  #truncate(truncation: Truncation): void {
+    if (this.#hasApplied(truncation)) return
+    const { offset, endOffset, leaderEpoch } = truncation
     const log = this.#local
-    const { logStartOffset, logEndOffset } = log
-    const formerEnd = log.endOffsetForEpoch(leaderEpoch)?.endOffset ?? logEndOffset
-    const fromOffset = Math.max(offset, logStartOffset)
-    // On a follower an epoch begins with its first batch. So a gap that the source's cleaner has left
-    // before that batch counts for the former epoch.
-    if (formerEnd <= fromOffset || this.#nextBatchEpoch(fromOffset) > leaderEpoch) return
+    const { logEndOffset } = log
     if (logEndOffset > endOffset || this.leaderEpoch <= leaderEpoch) {
       this.#truncationProblem = 'It has changed since samsa link reverse compared it.'
       return
@@ -194,6 +191,18 @@ export class MirrorPartition {
       toOffset: logEndOffset,
     })
     this.partition.leader.truncateTo(log, offset)
+  }
+
+  #hasApplied({ offset, endOffset, leaderEpoch }: Truncation): boolean {
+    const log = this.#local
+    const formerEnd = log.endOffsetForEpoch(leaderEpoch)?.endOffset ?? log.logEndOffset
+    const fromOffset = Math.max(offset, log.logStartOffset)
+    if (formerEnd <= fromOffset) return true
+    // The epochs still show the records to remove, even if the local cleaner has left none of them.
+    if (formerEnd >= endOffset && log.epochForOffset(formerEnd - 1) >= 0) return false
+    // On a follower an epoch begins with its first batch. So a gap that the source's cleaner has left
+    // before that batch counts for the former epoch.
+    return this.#nextBatchEpoch(fromOffset) > leaderEpoch
   }
 
   /** The leader epoch of the first batch from this offset on; -1 if none can be read. */

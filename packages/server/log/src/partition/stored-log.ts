@@ -296,6 +296,10 @@ export class StoredLog implements PartitionLog {
     return this.#epochs.endOffsetFor(leaderEpoch, this.logEndOffset)
   }
 
+  epochForOffset(offset: number): number {
+    return this.#epochs.epochFor(offset)
+  }
+
   updateHighWatermark(offset: number): number {
     this.highWatermark = Math.min(Math.max(offset, this.localLogStartOffset), this.logEndOffset)
     if (this.firstUnstableOffset !== undefined) {

@@ -439,8 +439,8 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     if (this.#unmuted !== undefined || this.#pipelined?.isFull === true) return false
     return (
       this.#current === undefined &&
-      !this.#isHeld &&
       !this.#congested &&
+      !this.#isHeld &&
       !this.#awaitsRoom &&
       !this.#awaitsTurn &&
       !this.#closed &&

@@ -128,7 +128,10 @@ export class Flow {
     const lookedUp = home.nodes.filter(has('lookup')).flatMap(storesOf)
     const timed = new Set([...lookedUp, ...timedStores(home)])
     const touched = causes.flatMap((cause) => this.#pathOf(cause)).flatMap(storesOf)
-    const canRunAhead = timed.size > 0 && !touched.some((store) => timed.has(store))
+    const canRunAhead =
+      timed.size > 0 &&
+      !touched.some((store) => timed.has(store)) &&
+      !this.#sharesLane(causes, home)
     if (canRunAhead) return causes.includes(source) ? 'ahead' : 'merged'
     return this.isOnCycle(source) ? 'feedback' : 'merged'
   }
@@ -140,6 +143,22 @@ export class Flow {
     return sourcesOf(subtopology)
       .filter(isAffected)
       .map(({ topics }) => String(topics))
+  }
+
+  /**
+   * Whether these sources and the others of their task write to one topic whose order matters. Its
+   * reader takes the records of a task in the order of their writing.
+   */
+  #sharesLane(sources: readonly SourceNode[], home: Subtopology): boolean {
+    const readersAfter = (source: SourceNode): SourceNode[] => this.#readersOf(this.#pathOf(source))
+    const ofOthers = sourcesOf(home)
+      .filter((source) => !sources.includes(source))
+      .flatMap(readersAfter)
+    return sources
+      .flatMap(readersAfter)
+      .filter((reader) => ofOthers.includes(reader))
+      .map((reader) => this.#homeOf(reader))
+      .some((later) => [later, ...this.#downstream(later.nodes)].some(dependsOnTime))
   }
 
   #findDelayed(topics: readonly string[]): string[] {

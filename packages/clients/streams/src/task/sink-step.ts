@@ -172,7 +172,11 @@ export class SinkStep implements Step {
         ? toTopicBytes(this.#node.value, record.value, { ...contexts.value(copy), headers: copy })
         : toBytes(this.#values, record.value, contexts.value(headers))
       origin = 'send'
-      const timeMs = scope.record.partitionTimeMs ?? Math.min(timestamp, scope.streamTimeMs)
+      // A record that comes behind its partner gives a join's result that is ahead of its partition.
+      const timeMs = Math.max(
+        scope.record.partitionTimeMs ?? -1,
+        Math.min(timestamp, scope.streamTimeMs),
+      )
       const sent = stamp?.(headers, timeMs) ?? headers
       scope.output.send(topic, partition, key, value, timestamp, sent, timeMs)
     } catch (error) {

@@ -11,10 +11,10 @@ import type { LeaderPlace, Role, Transitions } from './role.ts'
 
 /**
  * The time after which a voter replaces a dead leader. The other voters need the delay to notice it
- * too, and the random part keeps elections apart.
+ * too. They follow one step apart, in the order of their ids: a split vote costs an election timeout.
  */
 const SUCCESSION_DELAY_MS = 30
-const SUCCESSION_SPREAD_MS = 100
+const SUCCESSION_STEP_MS = 70
 
 /**
  * Fetches the log of the epoch's leader (Kafka's FollowerState). If a voter cannot fetch for too
@@ -124,11 +124,13 @@ export class Follower implements Role {
    * as dead only if this lasts. Even then the pre-vote fails unless a majority has seen the same.
    */
   leaderRefused(nowMs: number): void {
-    const { random, timing } = this.#replica.options
+    const { options, voters, key } = this.#replica
+    const { timing } = options
     this.#refusedAtMs ??= nowMs
     if (this.#isLeaderDead || nowMs - this.#refusedAtMs < timing.fastFailoverDelayMs) return
     this.#isLeaderDead = true
-    const delayMs = SUCCESSION_DELAY_MS + random.below(SUCCESSION_SPREAD_MS)
+    const earlier = voters.ids().filter((id) => id < key.id && id !== this.leader.id)
+    const delayMs = SUCCESSION_DELAY_MS + earlier.length * SUCCESSION_STEP_MS
     this.#timeoutAtMs = Math.min(this.#timeoutAtMs, nowMs + delayMs)
   }
 

@@ -10,6 +10,8 @@ import type { VoterChange } from './voter-change.ts'
 
 /** A leader resigns if no majority has fetched for this many fetch timeouts. */
 const CHECK_QUORUM_FACTOR = 1.5
+/** Well below the time that a new controller gives a reported broker for its first contact. */
+const ANNOUNCE_IN_DOUBT_MS = 40
 
 const timedOut = new Rejection('REQUEST_TIMED_OUT', errors.REQUEST_TIMED_OUT.message)
 
@@ -34,7 +36,7 @@ export class Leader implements Role {
   /** The voters that have fetched since a majority was last complete. */
   #heard = new Set<number>()
   #quorumUntilMs: number
-  #beginAtMs: number
+  #announcedAtMs = -Infinity
   #waiting: WaitingFetch[] = []
   #change: VoterChange | undefined
 
@@ -44,7 +46,6 @@ export class Leader implements Role {
     this.leader = { id: replica.key.id, endpoints: replica.options.localEndpoints }
     this.#epochStartOffset = replica.end.offset
     this.#quorumUntilMs = nowMs + this.#checkQuorumMs
-    this.#beginAtMs = nowMs
     if (replica.control.kraftVersion === 0)
       this.describedVoters = replica.voters.withReplaced(replica.localVoter)
   }
@@ -90,10 +91,13 @@ export class Leader implements Role {
 
   /**
    * Sends BeginQuorumEpoch to voters that do not fetch, because they may not know the epoch yet.
+   * Without a majority it does so often: if they cannot connect to this node, only their responses
+   * tell it of a successor, before that one fences its broker as dead (ADR 0061).
    */
   #announce(nowMs: number): number {
-    if (nowMs < this.#beginAtMs) return this.#beginAtMs
     const periodMs = Math.floor(this.#replica.options.timing.fetchTimeoutMs / 2)
+    const dueMs = this.#announcementDueMs(periodMs)
+    if (nowMs < dueMs) return dueMs
     for (const voter of this.#replica.otherVoters()) {
       const peer = this.#replica.peerOf(voter)
       const lastFetchMs = this.followers.of(voter)?.lastFetchMs ?? -Infinity
@@ -101,8 +105,17 @@ export class Leader implements Role {
         this.#replica.send(nowMs, peer, () => beginQuorumEpochRequest(this.#replica, voter.key))
       }
     }
-    this.#beginAtMs = nowMs + periodMs
-    return this.#beginAtMs
+    this.#announcedAtMs = nowMs
+    return this.#announcementDueMs(periodMs)
+  }
+
+  #announcementDueMs(periodMs: number): number {
+    const lastMajorityMs = this.#quorumUntilMs - this.#checkQuorumMs
+    const inDoubtMs = Math.max(
+      lastMajorityMs + periodMs,
+      this.#announcedAtMs + ANNOUNCE_IN_DOUBT_MS,
+    )
+    return Math.min(this.#announcedAtMs + periodMs, inDoubtMs)
   }
 
   /** A replica fetches from `endOffset`, so it has all records before it. */

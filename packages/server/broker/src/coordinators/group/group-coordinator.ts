@@ -33,9 +33,6 @@ import { LoadTimes } from '../shards/load-times.ts'
 import { askShareCoordinators } from './group-state.ts'
 import type { StateClient } from '../share/state-client.ts'
 
-/** Long enough for the event loop to read its sockets first. */
-const CROWDED_PAUSE_MS = 5
-
 export const OFFSETS_TOPIC = '__consumer_offsets'
 
 /** The longest time for which the JoinGroup of a new member waits. Kafka has no key for it. */
@@ -135,15 +132,14 @@ export class GroupCoordinator {
     this.#notifyOfTopics(delta)
     if (delta.deletedTopics.size === 0) return
     const { clock, turn, turns } = this.#options
-    const steps = this.#deleteOffsets(this.#markDeletionsDue(delta))
-    const begin = (): void => inTurns({ turn, turns, world: { clock } }, steps, () => {})
-    // The removal of thousands of replicas has used up this turn. Waiting requests go first.
-    if (turns.isCrowded) clock.after(CROWDED_PAUSE_MS, () => turn.run(begin))
-    else begin()
+    inTurns({ turn, turns, world: { clock } }, this.#deleteOffsets(delta), () => {})
   }
 
-  /** Returns the partitions of the shards. */
-  #markDeletionsDue({ deletedTopics }: MetadataDelta): number[] {
+  /**
+   * All deletions are due from the first step on. A topic can have millions of offsets, so each
+   * step is one topic in one shard.
+   */
+  *#deleteOffsets({ deletedTopics }: MetadataDelta): Generator<void, void> {
     const due = this.#dueDeletions
     const deletions = Array.from(
       deletedTopics,
@@ -154,12 +150,6 @@ export class GroupCoordinator {
     const partitions = Array.from(this.#shards.values(), ({ partition }) => partition.index)
     for (const partition of partitions)
       due.set(partition, (due.get(partition) ?? []).concat(deletions))
-    return partitions
-  }
-
-  /** A topic can have millions of offsets, so each step is one topic in one shard. */
-  *#deleteOffsets(partitions: readonly number[]): Generator<void, void> {
-    const due = this.#dueDeletions
     for (const partition of partitions) {
       for (let deletion; (deletion = due.get(partition)?.pop()) !== undefined;)
         yield void this.#shards.ask(partition, deletion)

@@ -79,7 +79,12 @@ export class PartitionApplier {
   }
 
   apply(delta: MetadataDelta, image: MetadataImage): void {
-    for (const id of delta.deletedTopics.keys()) this.#removeTopic(id)
+    const { partitions } = this.#options
+    for (const id of delta.deletedTopics.keys()) {
+      const hosted = partitions.topicById(id)
+      for (const partition of [...(hosted?.partitions ?? [])])
+        if (partition !== undefined) this.#remove(partition)
+    }
     let count = 0
     for (const { partitions: changed } of delta.changedTopics.values()) count += [...changed].length
     const areMany = count > MANY_PARTITIONS
@@ -319,15 +324,6 @@ export class PartitionApplier {
     if (isNewEpoch && leads) replication.fetchers.unfollow(partition)
     if (isNewEpoch && !leads) replication.fetchers.follow(partition)
     if (leads && log !== undefined && !log.isOffline) partition.leader.lead(log, isNewEpoch)
-  }
-
-  #removeTopic(id: string): void {
-    const { partitions, turnContext } = this.#options
-    const { clock } = turnContext.world
-    const startedMs = clock.monotonicMs()
-    for (const partition of partitions.topicById(id)?.partitions ?? [])
-      if (partition !== undefined) this.#remove(partition)
-    turnContext.turns.used(clock.monotonicMs() - startedMs, 0)
   }
 
   #remove(partition: Partition): void {

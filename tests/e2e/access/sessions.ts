@@ -36,6 +36,7 @@ export interface Client extends Credential {
 export type Hold = (client: Client) => Promise<{ readonly ended: Promise<unknown> }>
 
 export const TOPIC = 'news'
+const CONNECT_TIMEOUT_MS = 30_000
 const PUSH = 'SELECT * FROM news EMIT CHANGES;'
 
 export const AT_BROKERS: Record<string, Hold> = {
@@ -70,7 +71,9 @@ export const WITH_PASSWORD: Record<string, Hold> = {
     const { user: username, password } = present(login, 'it has a password')
     const sasl = { mechanism: 'scram-sha-512', username, password } as const
     const config = { brokers: [broker], ssl, sasl, logLevel: kafkajs.logLevel.NOTHING }
-    const producer = new kafkajs.Kafka({ ...config, retry: { retries: 0 } }).producer()
+    // The default of 1 s is too short for all these handshakes at once on a busy machine.
+    const oneAttempt = { retry: { retries: 0 }, connectionTimeout: CONNECT_TIMEOUT_MS }
+    const producer = new kafkajs.Kafka({ ...config, ...oneAttempt }).producer()
     await producer.connect()
     const write = () => producer.send({ topic: 'other', messages: [{ value: '{}' }] })
     await write()
@@ -109,7 +112,12 @@ async function connect({ world, broker, ssl, sasl, signal }: Client, fetches: bo
   const { promise: ended, resolve } = Promise.withResolvers<void>()
   const connection = await BrokerConnection.open(
     present(parseBootstrapServers(broker)[0], 'it has an address'),
-    { ...options, clientId: 'test', requestTimeoutMs: 600_000, connectTimeoutMs: 30_000 },
+    {
+      ...options,
+      clientId: 'test',
+      requestTimeoutMs: 600_000,
+      connectTimeoutMs: CONNECT_TIMEOUT_MS,
+    },
     () => resolve(),
   )
   signal.addEventListener('abort', () => connection.close())

@@ -11,6 +11,7 @@ async function main() {
     logLevel: logLevel.ERROR,
     logCreator: PinoLogCreator,
     retry: { retries: 0 },
+    connectionTimeout: 30_000,
   })
   const consumer = kafka.consumer({ groupId: TOPIC })
   const producer = kafka.producer()

@@ -285,6 +285,51 @@ simulated('the slowest source partition closes the windows of all tasks', async 
   assert.equal(await counted(cluster, 8000), 10)
 })
 
+type Branch = (stream: KStream<string, string>, builder: StreamsBuilder) => KStream<string, string>
+const suppressed: Branch = (stream) =>
+  stream
+    .groupByKey()
+    .windowedBy({ sizeMs: 60_000 })
+    .count()
+    .suppress({ untilWindowCloses: true })
+    .toStream()
+    .map(({ key }, count) => [key, String(count)])
+const SLOW_BRANCHES: Record<string, Branch> = {
+  suppress: suppressed,
+  'suppress before a repartition': (stream, builder) => suppressed(stream, builder).repartition(),
+  'an outer join': (stream, builder) =>
+    stream.leftJoin(builder.stream('right'), (one) => one, {
+      timeDifferenceMs: 60_000,
+      graceMs: 0,
+    }),
+  'a foreign-key join': (stream, builder) =>
+    stream
+      .toTable()
+      .join(
+        builder.table('right'),
+        (value) => value,
+        (one) => one,
+      )
+      .toStream()
+      .mapValues(String)
+      .repartition(),
+}
+for (const [name, branch] of Object.entries(SLOW_BRANCHES))
+  simulated(`a window closes although another branch has ${name}`, async (cluster) => {
+    await cluster.createTopics(2, 'right', 'other')
+    const define = (builder: StreamsBuilder) => {
+      const stream = builder.stream('in')
+      branch(stream, builder).to('other')
+      return stream.filter((_key, value) => value !== 'tick')
+    }
+    await write(cluster, 'in', [...clicks(10), [0, 5000, 'tick'], [1, 5000, 'tick']])
+    await using streams = await cluster.start(countWindows(define, { isFinal: true }), ALL)
+    assert.equal(await counted(cluster, 12_000), 10)
+    // The other branch still holds back the application's results.
+    if (name !== 'a foreign-key join')
+      assert.equal((await streams.outputProgress()).watermarkMs, -1)
+  })
+
 simulated('the watermark releases suppressed windows and unmatched records', async (cluster) => {
   await cluster.createTopics(2, 'right')
   const topology = buildTopology((builder) => {

@@ -14,6 +14,7 @@ interface Closing {
   /** The queues that move the task's time, and the repartition topics that it writes. */
   readonly queues: readonly RecordQueue[]
   readonly feeds: readonly string[]
+  readonly sinksToWindows: readonly string[]
   inputMs: number
   outputMs: number
 }
@@ -34,6 +35,9 @@ export class RunnerWatermarks {
         watermark: new Watermark(config.watermarkIdleMs),
         queues: task.input.queues.filter(({ source }) => flow.movesTime(source)),
         feeds: task.input.queues.flatMap(({ source }) => flow.topicsFedBy(source)),
+        sinksToWindows: closing.flatMap((part) =>
+          part.id === task.subtopology ? flow.sinksToWindows(part) : [],
+        ),
         inputMs: -1,
         outputMs: -1,
       }))
@@ -47,7 +51,7 @@ export class RunnerWatermarks {
       const timeMs = timesMs[index] ?? -1
       if (timeMs <= closing.inputMs) continue
       closing.inputMs = timeMs
-      closing.outputMs = await closing.task.advanceTo(timeMs)
+      closing.outputMs = (await closing.task.advanceTo(timeMs, closing.sinksToWindows)).toWindowsMs
     }
   }
 

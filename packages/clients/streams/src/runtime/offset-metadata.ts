@@ -1,4 +1,5 @@
 import { DataReader, DataWriter } from '../assignment/data-stream.ts'
+import type { PassedWatermarks } from '../watermarks/progress.ts'
 
 /** What a task commits with each offset, in the format of Kafka's TopicPartitionMetadata. */
 interface OffsetMetadata {
@@ -10,8 +11,7 @@ interface OffsetMetadata {
 
 /** What a task with watermarks adds. */
 export interface MergeState {
-  /** That of the task's results, or -1. */
-  readonly watermarkMs: number
+  readonly passed: PassedWatermarks
   /** By writer: within how many offsets from the committed one its records have been processed. */
   readonly processed: ReadonlyMap<number, number>
 }
@@ -27,16 +27,18 @@ export function encodeOffsetMetadata({
   if (processors.size > 0 || merge !== undefined)
     out.list(processors, ([name, value]) => out.text(4, name).long(value))
   if (merge !== undefined)
-    out.long(merge.watermarkMs).list(merge.processed, ([id, count]) => out.int(4, id).int(4, count))
+    out
+      .long(merge.passed.allMs)
+      .list(merge.processed, ([id, count]) => out.int(4, id).int(4, count))
+      .long(merge.passed.toWindowsMs)
   return out.finish().toString('base64')
 }
 
 function readMergeState(input: DataReader): MergeState {
-  const watermarkMs = input.long()
-  return {
-    watermarkMs,
-    processed: new Map(input.list(() => [input.int(4), input.int(4)] as const)),
-  }
+  const allMs = input.long()
+  const processed = new Map(input.list(() => [input.int(4), input.int(4)] as const))
+  // Earlier versions have written one watermark.
+  return { processed, passed: { allMs, toWindowsMs: input.isAtEnd ? allMs : input.long() } }
 }
 
 /** Tools commit offsets with any string. It counts as no metadata. */

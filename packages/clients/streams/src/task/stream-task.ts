@@ -8,6 +8,7 @@ import { readOnlyStore } from '../state/read-only-store.ts'
 import type { Expiring } from '../state/kinds/timed-rows.ts'
 import type { StoreHost } from '../state/store-builder.ts'
 import type { SourceNode, Subtopology } from '../topology/plan.ts'
+import type { PassedWatermarks } from '../watermarks/progress.ts'
 import { processingFailed } from './failures.ts'
 import { ProcessorStep } from './processor-step.ts'
 import type { Step } from './processor-step.ts'
@@ -163,9 +164,12 @@ export class StreamTask {
 
   /**
    * Moves the time of each operator to a watermark, once the records before that have reached it.
-   * Resolves to the watermark of the results. The caches must be empty, and nothing in flight.
+   * The caches must be empty, and nothing in flight.
    */
-  async advanceTo(watermarkMs: number): Promise<number> {
+  async advanceTo(
+    watermarkMs: number,
+    sinksToWindows: readonly string[],
+  ): Promise<PassedWatermarks> {
     const timesMs = new Map(this.#steps.keys().map((name) => [name, watermarkMs]))
     const storeTimesMs = new Map<string, number>()
     for (const step of this.processors) {
@@ -173,7 +177,9 @@ export class StreamTask {
       for (this.flush(); this.inFlight > 0; this.flush()) await this.settle()
     }
     for (const [store, timeMs] of storeTimesMs) this.#expire(store, timeMs)
-    return Math.max(-1, Math.min(watermarkMs, ...timesMs.values()))
+    const lowestAt = (names: readonly string[]): number =>
+      Math.max(-1, Math.min(watermarkMs, ...names.map((name) => timesMs.get(name) ?? -1)))
+    return { allMs: lowestAt([...timesMs.keys()]), toWindowsMs: lowestAt(sinksToWindows) }
   }
 
   /** Empties the record caches. Their entries may start asynchronous steps. */

@@ -102,13 +102,23 @@ export class Flow {
     return this.#pathOf(source).some(has('lookup'))
   }
 
-  /** False for a table that is only looked up. Its last change may be long ago. */
+  /**
+   * Whether the records of a source reach a window or a buffer, in their task or a later one. False
+   * for a table that is only looked up. Its last change may be long ago.
+   */
   movesTime(source: SourceNode): boolean {
-    const timed = timedStores(this.#homeOf(source))
-    const stores = this.#pathOf(source)
+    const timed = this.#plan.subtopologies.flatMap(timedStores)
+    return this.#after([source])
       .filter((node) => !has('history')(node))
       .flatMap(storesOf)
-    return stores.some((store) => timed.includes(store)) || this.topicsFedBy(source).length > 0
+      .some((store) => timed.includes(store))
+  }
+
+  /** The names of the sinks whose records move the time of later tasks. */
+  sinksToWindows({ nodes }: Subtopology): string[] {
+    return nodes
+      .filter((node) => this.#readersOf([node]).some((reader) => this.movesTime(reader)))
+      .map(({ name }) => name)
   }
 
   isOnCycle(source: SourceNode): boolean {

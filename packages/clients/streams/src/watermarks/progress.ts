@@ -17,6 +17,15 @@ export interface Progress extends OutputProgress {
   readonly slowest?: TopicPartition | undefined
 }
 
+/** What is left of a task's watermark behind the operators that hold results back; -1 if unknown. */
+export interface PassedWatermarks {
+  /** That of all its results. */
+  readonly allMs: number
+  /** That of its results for later windows, which need not wait for the task's other branches. */
+  readonly toWindowsMs: number
+}
+
+export const NONE_PASSED: PassedWatermarks = { allMs: -1, toWindowsMs: -1 }
 export const NO_PROGRESS: Progress = {
   timeMs: -1,
   completeAtMs: -Infinity,

@@ -13,7 +13,7 @@ import { reads, sourcesOf } from '../task/source-topics.ts'
 import type { Flow } from './flow.ts'
 import { sourcePart } from './idleness.ts'
 import { Marks } from './marks.ts'
-import { ENDED, NO_PROGRESS, slower } from './progress.ts'
+import { ENDED, NO_PROGRESS, NONE_PASSED, slower } from './progress.ts'
 import type { OutputProgress, Progress } from './progress.ts'
 import { UNKNOWN_WRITER, writerId } from './stamp.ts'
 
@@ -36,6 +36,7 @@ interface Input extends TopicPartition {
   readonly isInternal: boolean
   readonly isOnCycle: boolean
   readonly feedsOutput: boolean
+  readonly movesTime: boolean
   readonly commitsWatermark: boolean
   /** What the writers had promised for the records after an offset. */
   readonly marks: Marks<Progress>
@@ -92,6 +93,7 @@ export class Survey {
     const closing = plan.subtopologies
       .filter((part) => this.#flow.closesWindows(part))
       .flatMap(sourcesOf)
+    const moving = sources.filter((source) => this.#flow.movesTime(source))
     const marks = new Map(this.#inputs.map((input) => [input.key, input.marks]))
     return tasks.flatMap(({ id, inputs }) =>
       inputs.map((input) => {
@@ -108,7 +110,8 @@ export class Survey {
           isInternal: source.isInternal === true,
           isOnCycle: this.#flow.isOnCycle(source),
           feedsOutput: this.#flow.feedsOutput(source),
-          commitsWatermark: closing.includes(source),
+          movesTime: moving.includes(source),
+          commitsWatermark: moving.includes(source) && closing.includes(source),
           marks: marks.get(key) ?? new Marks(),
         }
       }),
@@ -136,6 +139,9 @@ export class Survey {
   }
 }
 
+/** For each of a task's `PassedWatermarks`. */
+type ReaderProgress = Record<'all' | 'toWindows', Progress>
+
 type Committed = Map<string, Pick<CommittedOffset, 'offset' | 'metadata'>>
 
 /** `writers` has those of the source topics, and gets those of the repartition topics. */
@@ -145,36 +151,37 @@ function evaluate(
   endOffsets: ReadonlyMap<string, number>,
   writers: Map<string, Writers>,
 ): SurveyResult {
-  const progress = new Map<Input, Progress>()
+  const progress = new Map<Input, ReaderProgress>()
   const combined = new Map<string, Progress>()
-  const ofTopic = (topic: string): Progress => {
+  const ofTopic = ({ topic, movesTime }: Input): Progress => {
     const known = combined.get(topic)
     if (known !== undefined) return known
     const found = new Map(writers.get(topic))
+    const branch = movesTime ? 'toWindows' : 'all'
     for (const input of inputs)
       if (input.feeds.includes(topic))
-        found.set(input.reader, slower(found.get(input.reader) ?? ENDED, ofReader(input)))
+        found.set(input.reader, slower(found.get(input.reader) ?? ENDED, ofReader(input)[branch]))
     const slowest = found.values().reduce(slower, ENDED)
     writers.set(topic, found)
     combined.set(topic, slowest)
     return slowest
   }
-  const ofReader = (input: Input): Progress => {
+  const ofReader = (input: Input): ReaderProgress => {
     const { key } = input
     const found =
       progress.get(input) ??
       readProgress(
         input,
-        ofTopic(input.topic),
+        ofTopic(input),
         present(committed.get(key), key),
         present(endOffsets.get(key), key),
       )
     progress.set(input, found)
     return found
   }
-  const { completeAtMs } = inputs.map(ofReader).reduce(slower, ENDED)
+  const { completeAtMs } = inputs.map((input) => ofReader(input).all).reduce(slower, ENDED)
   const last = inputs.filter((input) => input.feedsOutput)
-  const { watermarkMs, isSource } = last.map(ofReader).reduce(slower, ENDED)
+  const { watermarkMs, isSource } = last.map((input) => ofReader(input).all).reduce(slower, ENDED)
   return { endOffsets, writers, output: { completeAtMs, watermarkMs, isSource } }
 }
 
@@ -183,26 +190,26 @@ function readProgress(
   upstream: Progress,
   { offset, metadata }: Pick<CommittedOffset, 'offset' | 'metadata'>,
   endOffset: number,
-): Progress {
+): ReaderProgress {
   const { topic, partition, marks, isInternal } = input
   const { partitionTimeMs, merge } = decodeOffsetMetadata(metadata)
   marks.add(endOffset, upstream)
   const reached = marks.reach(offset) ?? NO_PROGRESS
   const received = isInternal ? reached : sourcePart(partitionTimeMs, reached)
   const isUnused = partitionTimeMs < 0 && received.watermarkMs === Infinity
-  const committedMs = merge?.watermarkMs ?? -1
-  const passed =
+  const passed = (committedMs: number) =>
     input.commitsWatermark && !isUnused
       ? {
           watermarkMs: committedMs,
           isSource: !isInternal && received.isSource && committedMs === received.watermarkMs,
         }
       : received
-  return {
-    ...passed,
+  const common = {
     // Feedback is older than the records that were processed while it was on its way.
     timeMs: input.isOnCycle ? -1 : partitionTimeMs,
     completeAtMs: reached.completeAtMs,
     slowest: (offset >= endOffset && upstream.slowest) || { topic, partition },
   }
+  const { allMs, toWindowsMs } = merge?.passed ?? NONE_PASSED
+  return { all: { ...passed(allMs), ...common }, toWindows: { ...passed(toWindowsMs), ...common } }
 }

@@ -7,6 +7,7 @@ import type { StreamTask } from '../task/stream-task.ts'
 import type { Subtopology } from '../topology/plan.ts'
 import { Lanes } from './lanes.ts'
 import { MergedInput } from './merged-input.ts'
+import { NONE_PASSED } from './progress.ts'
 
 /** Sets an active task up for watermarks, and supplies what it commits about them. */
 export class TaskWatermarks {
@@ -16,9 +17,10 @@ export class TaskWatermarks {
   readonly #task: StreamTask
   readonly #isEnabled: boolean
   readonly #closesWindows: boolean
+  readonly #sinksToWindows: readonly string[]
   readonly #merged: MergedInput | undefined
   #inputWatermarkMs = -1
-  #outputWatermarkMs = -1
+  #passed = NONE_PASSED
 
   /** The task must have its queues. */
   constructor(
@@ -45,11 +47,12 @@ export class TaskWatermarks {
     this.#task = task
     this.#isEnabled = watermarks !== 'none' && !mayBeOfJava
     this.#closesWindows = flow.closesWindows(subtopology)
+    this.#sinksToWindows = flow.sinksToWindows(subtopology)
     this.isAwaited = watermarks !== 'none' && flow.isAwaited(subtopology)
     if (this.#isEnabled) scope.useWatermarks(flow.stampedTopics, flow.delayedStores)
     for (const [index, { topic, partition, offset }] of starts.entries()) {
-      const { processed, watermarkMs = -1 } = committed[index]?.merge ?? {}
-      this.#outputWatermarkMs = Math.max(this.#outputWatermarkMs, watermarkMs)
+      const { processed, passed = NONE_PASSED } = committed[index]?.merge ?? {}
+      if (passed.toWindowsMs > this.#passed.toWindowsMs) this.#passed = passed
       if (scope.stampedTopics.has(topic) || (processed?.size ?? 0) > 0)
         task.queue(topic, partition).lanes = new Lanes(spool, offset, processed)
     }
@@ -78,12 +81,12 @@ export class TaskWatermarks {
     const watermarkMs = this.#merged?.takeWatermark() ?? this.#task.scope.streamTimeMs
     if (watermarkMs <= this.#inputWatermarkMs) return
     this.#inputWatermarkMs = watermarkMs
-    this.#outputWatermarkMs = await this.#task.advanceTo(watermarkMs)
+    this.#passed = await this.#task.advanceTo(watermarkMs, this.#sinksToWindows)
   }
 
   stateOf({ lanes }: RecordQueue, offset: number): MergeState | undefined {
     const processed = lanes?.processedBeyond(offset) ?? new Map()
     const isNeeded = this.#isEnabled || processed.size > 0
-    return isNeeded ? { watermarkMs: this.#outputWatermarkMs, processed } : undefined
+    return isNeeded ? { passed: this.#passed, processed } : undefined
   }
 }

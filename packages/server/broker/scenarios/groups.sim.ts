@@ -64,6 +64,8 @@ class Workload {
   readonly #print: ((line: string) => void) | undefined
   readonly #members: SimNode[] = []
   #isCalm = false
+  /** By member: when its last network partition has healed, and Infinity during one. */
+  readonly #healedAtMs = new Map<string, number>()
   #isOver = false
   #isPaused = false
   #written = 0
@@ -135,6 +137,7 @@ class Workload {
       isCalm: () => this.#isCalm,
       isOver: () => this.#isOver,
       isPaused: () => this.#isPaused,
+      reachableForMs: () => this.#cluster.simulation.nowMs - (this.#healedAtMs.get(name) ?? 0),
       topicId: () => this.#topicId,
     }
     const classic = new ClassicMember(options)
@@ -181,8 +184,10 @@ class Workload {
     } else if (kind === 3) {
       const lost = this.#members.filter(() => prng.chance(0.5)).map(({ name }) => name)
       simulation.network.partition(['broker'], lost, prng.chance(0.3))
+      for (const name of lost) this.#healedAtMs.set(name, Infinity)
       await simulation.run(prng.between(100, 8000))
       simulation.network.heal()
+      for (const name of lost) this.#healedAtMs.set(name, simulation.nowMs)
     } else if (kind === 4) {
       await this.#grow()
     } else {

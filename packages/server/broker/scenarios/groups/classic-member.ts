@@ -39,6 +39,8 @@ export interface MemberOptions {
   readonly isOver: () => boolean
   /** Whether the member pauses, for less than its session timeout. */
   readonly isPaused: () => boolean
+  /** The time since the network has last cut this member off. */
+  readonly reachableForMs: () => number
 }
 
 /**
@@ -151,7 +153,8 @@ export class ClassicMember {
     rpc: RpcClient,
   ): Promise<Message<typeof JoinGroupResponse> | undefined> {
     const { groupId, instanceId, topic, prng } = this.#options
-    const isAlive = world.clock.monotonicMs() - this.#aliveMs < SURELY_ALIVE_MS
+    const sentMs = world.clock.monotonicMs()
+    const isAlive = sentMs - this.#aliveMs < SURELY_ALIVE_MS
     // The subscription contains the number of partitions, so that a member that sees more
     // partitions causes a rebalance. Otherwise only the group's leader would, and a static leader
     // that was replaced meanwhile never does, also in Kafka (KIP-814).
@@ -172,8 +175,10 @@ export class ClassicMember {
       JOIN_WAIT_MS,
     )
     const { errorCode } = response
+    const mayHaveComeLate = this.#options.reachableForMs() < world.clock.monotonicMs() - sentMs
     // Another process may have replaced a static member.
-    const mayBeExpelled = !isAlive || instanceId !== null || this.#options.isMixed === true
+    const mayBeExpelled =
+      !isAlive || mayHaveComeLate || instanceId !== null || this.#options.isMixed === true
     assert(
       errorCode !== ERROR.UNKNOWN_MEMBER_ID || mayBeExpelled,
       () => `${this.#memberId} of ${groupId} was expelled while it waited in JoinGroup`,

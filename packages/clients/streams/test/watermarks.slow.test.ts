@@ -330,6 +330,43 @@ for (const [name, branch] of Object.entries(SLOW_BRANCHES))
       assert.equal((await streams.outputProgress()).watermarkMs, -1)
   })
 
+for (const isRepartitioned of [false, true])
+  simulated(
+    `a window follows a ${isRepartitioned ? 'repartition' : 'source'} that runs ahead of a join`,
+    async (cluster) => {
+      await cluster.createTopics(2, 'right', 'lookups', 'other')
+      const define = (builder: StreamsBuilder) => {
+        const source = builder.stream('in')
+        const stream = isRepartitioned ? source.repartition() : source
+        const table = stream.toTable().join(
+          builder.table('right'),
+          (value) => value,
+          (one) => one,
+          { store: 'joined' },
+        )
+        const joined = builder.stream('lookups').join(table, (one) => one)
+        joined.groupByKey().windowedBy({ sizeMs: 100 }).count()
+        return stream.filter((_key, value) => value !== 'tick')
+      }
+      await write(
+        cluster,
+        'lookups',
+        range(8).map((n) => [undefined, 900_000, 'page', `key-${n}`]),
+      )
+      await write(cluster, 'in', clicks(600))
+      await using _ = await cluster.start(countWindows(define, { isFinal: true }), ALL)
+      for (const n of range(20)) {
+        await write(cluster, 'in', clicks(10, 6000 + 100 * n))
+        await cluster.sleep(400)
+      }
+      await write(cluster, 'in', [
+        [0, 900_000, 'tick'],
+        [1, 900_000, 'tick'],
+      ])
+      assert.equal(await counted(cluster, 10_000), 800)
+    },
+  )
+
 simulated('the watermark releases suppressed windows and unmatched records', async (cluster) => {
   await cluster.createTopics(2, 'right')
   const topology = buildTopology((builder) => {

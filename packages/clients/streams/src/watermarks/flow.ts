@@ -75,7 +75,7 @@ export class Flow {
     return new Set(
       this.#plan.repartitionTopics.keys().filter((topic) => {
         const reader = this.#readers.get(topic)
-        return reader && this.merges(this.#homeOf(reader)) && this.roleOf(reader) === 'merged'
+        return reader && this.merges(this.#homeOf(reader)) && !this.isFeedback(reader)
       }),
     )
   }
@@ -144,6 +144,11 @@ export class Flow {
       !this.#sharesLane(causes, home)
     if (canRunAhead) return causes.includes(source) ? 'ahead' : 'merged'
     return this.isOnCycle(source) ? 'feedback' : 'merged'
+  }
+
+  /** Whether a source is fed by one that it is merged with. Those that run ahead have their own merge. */
+  isFeedback(source: SourceNode): boolean {
+    return this.roleOf(source) !== 'merged' && this.isOnCycle(source)
   }
 
   /** The repartition topics whose order matters to a sub-topology that cannot wait for them. */

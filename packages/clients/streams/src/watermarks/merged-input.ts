@@ -13,7 +13,16 @@ import type { OutputProgress, Progress } from './progress.ts'
 import { UNKNOWN_WRITER } from './stamp.ts'
 import type { SurveyResult, Writers } from './survey.ts'
 
+/** Inputs that wait for each other. */
+interface Group {
+  readonly queues: RecordQueue[]
+  /** By rank. */
+  readonly feeds: Feed[]
+  wait: { readonly feed: Feed; readonly sinceMs: number } | undefined
+}
+
 interface Input {
+  readonly group: Group
   readonly queue: RecordQueue
   /** Among equal times the lower rank goes first, so a record finds a row of its own time. */
   readonly rank: number
@@ -55,44 +64,40 @@ type Positions = Pick<Consumer, 'currentPosition' | 'currentLag'>
 export class MergedInput extends TaskInput {
   readonly #scope: TaskScope
   readonly #consumer: Positions
-  readonly #ahead: TaskInput
   readonly #watermark: Watermark
   readonly #inputs: Input[] = []
-  /** By rank. */
-  readonly #feeds: Feed[] = []
-  #wait: { readonly feed: Feed; readonly sinceMs: number } | undefined
+  /** The inputs that run ahead of the others, because these wait for their results. */
+  readonly #ahead: Group = { queues: [], feeds: [], wait: undefined }
+  readonly #others: Group = { queues: [], feeds: [], wait: undefined }
   #monotonicMs = 0
 
   constructor(scope: TaskScope, queues: readonly RecordQueue[], flow: Flow, consumer: Positions) {
     super(scope, undefined)
     this.#scope = scope
     this.#consumer = consumer
-    this.#ahead = new TaskInput(scope, (queue) => consumer.currentLag(queue))
     this.#watermark = new Watermark(scope.config.watermarkIdleMs)
     this.queues.push(...queues)
-    for (const queue of queues) {
-      if (flow.roleOf(queue.source) === 'ahead') this.#ahead.queues.push(queue)
-      else this.#addInput(queue, flow)
-    }
+    for (const queue of queues) this.#addInput(queue, flow)
   }
 
   override get isReady(): boolean {
-    if (this.#ahead.isReady) return true
-    return this.#wait === undefined && this.#inputs.some(({ queue }) => queue.size > 0)
+    return this.#inputs.some(({ group, queue }) => group.wait === undefined && queue.size > 0)
   }
 
   override get lacksInput(): boolean {
-    return this.#wait !== undefined || this.#ahead.lacksInput
+    return this.#inputs.some(({ group }) => group.wait !== undefined)
   }
 
   override get hasUpstreamLag(): boolean {
     const nowMs = this.#scope.clock.monotonicMs()
-    return !this.#feeds.every(({ progress }) => isRecent(progress.completeAtMs, nowMs))
+    const feeds = [...this.#ahead.feeds, ...this.#others.feeds]
+    return !feeds.every(({ progress }) => isRecent(progress.completeAtMs, nowMs))
   }
 
   override get wait(): InputWait | undefined {
-    if (this.#wait === undefined) return undefined
-    const { feed, sinceMs } = this.#wait
+    const wait = this.#ahead.wait ?? this.#others.wait
+    if (wait === undefined) return undefined
+    const { feed, sinceMs } = wait
     const { topic, partition } = feed.progress.slowest ?? feed.input.queue
     return { topic, partition, waitMs: Math.round(this.#scope.clock.monotonicMs() - sinceMs) }
   }
@@ -117,7 +122,6 @@ export class MergedInput extends TaskInput {
   }
 
   override refresh(): void {
-    this.#ahead.refresh()
     this.#monotonicMs = this.#scope.clock.monotonicMs()
     for (const input of this.#inputs) {
       const { queue, arrivals } = input
@@ -133,14 +137,7 @@ export class MergedInput extends TaskInput {
   }
 
   override next(): RecordQueue | undefined {
-    const ahead = this.#ahead.next()
-    if (ahead !== undefined) return ahead
-    for (;;) {
-      this.#wait = undefined
-      const queue = this.#choose()
-      if (queue === undefined || queue.peek() !== undefined) return queue
-      if (queue.isWaiting) return undefined
-    }
+    return this.#nextOf(this.#ahead) ?? this.#nextOf(this.#others)
   }
 
   /** The time up to which the task has processed the records of all source partitions, or -1. */
@@ -160,9 +157,10 @@ export class MergedInput extends TaskInput {
 
   #addInput(queue: RecordQueue, flow: Flow): void {
     const input: Input = {
+      group: flow.roleOf(queue.source) === 'ahead' ? this.#ahead : this.#others,
       queue,
       rank: Number(flow.looksUp(queue.source)),
-      isFeedback: flow.roleOf(queue.source) === 'feedback',
+      isFeedback: flow.isFeedback(queue.source),
       movesTime: flow.movesTime(queue.source),
       waitsForSlowProducers: flow.waitsForSlowProducers(queue.source),
       arrivals: queue.lanes?.arrivals ?? new Marks(),
@@ -174,6 +172,7 @@ export class MergedInput extends TaskInput {
       unstamped: queue.lanes?.of(UNKNOWN_WRITER),
     }
     this.#inputs.push(input)
+    input.group.queues.push(queue)
     this.#updateFeeds(input)
   }
 
@@ -189,16 +188,16 @@ export class MergedInput extends TaskInput {
   }
 
   #updateFeeds(input: Input): void {
-    const { queue, writers, feeds } = input
+    const { group, queue, writers, feeds } = input
     const { lanes } = queue
     for (const writer of lanes?.byWriter.keys() ?? [UNKNOWN_WRITER]) {
       if (feeds.has(writer)) continue
       const lane = lanes?.of(writer)
       const feed = { input, lane, progress: NO_PROGRESS, timeMs: -1, activeUntilMs: -Infinity }
       feeds.set(writer, feed)
-      this.#feeds.push(feed)
+      group.feeds.push(feed)
     }
-    this.#feeds.sort((one, other) => one.input.rank - other.input.rank)
+    group.feeds.sort((one, other) => one.input.rank - other.input.rank)
     for (const [writer, feed] of feeds) {
       if (lanes === undefined) feed.progress = writers?.values().reduce(slower) ?? NO_PROGRESS
       else if (input.writerIds?.has(writer) === false) feed.progress = ENDED
@@ -206,12 +205,21 @@ export class MergedInput extends TaskInput {
     }
   }
 
-  #choose(): RecordQueue | undefined {
+  #nextOf(group: Group): RecordQueue | undefined {
+    for (;;) {
+      group.wait = undefined
+      const queue = this.#choose(group)
+      if (queue === undefined || queue.peek() !== undefined) return queue
+      if (queue.isWaiting) return undefined
+    }
+  }
+
+  #choose(group: Group): RecordQueue | undefined {
     // A record that was chosen may have had to wait for its schema, or for asynchronous steps.
-    for (const { queue } of this.#inputs) if (queue.lanes?.chosen !== undefined) return queue
+    for (const queue of group.queues) if (queue.lanes?.chosen !== undefined) return queue
     let first: Feed | undefined
     let firstMs = Infinity
-    for (const feed of this.#feeds) {
+    for (const feed of group.feeds) {
       const timeMs = headTimeMs(feed)
       if (timeMs >= firstMs) continue
       first = feed
@@ -224,11 +232,11 @@ export class MergedInput extends TaskInput {
     const dueMs = input.isFeedback ? -Infinity : this.#dueMs(firstMs, sinceMs)
     // A record without a stamp may belong to any lane, so none may overtake another.
     const keepsOffsetOrder = (input.unstamped?.size ?? 0) > 0 || hasTooManyLanes(input)
-    for (const feed of this.#feeds) {
+    for (const feed of group.feeds) {
       if (keepsOffsetOrder && feed.input === input) continue
       if (!this.#mayBringEarlier(feed, input.rank, firstMs, dueMs)) continue
       feed.input.queue.isAwaited = true
-      this.#wait = { feed, sinceMs }
+      group.wait = { feed, sinceMs }
       return undefined
     }
     if (firstMs > first.timeMs && input.waitsForSlowProducers) {

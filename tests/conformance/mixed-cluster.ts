@@ -1,5 +1,6 @@
 // Clusters of Apache Kafka and Samsa under the load of three clients. With `--target kafka` all
 // nodes are Apache Kafka, which tests the script.
+import { setTimeout as sleep } from 'node:timers/promises'
 import { Cluster } from '../harness/cluster.ts'
 import type { ClusterOptions, Member } from '../harness/cluster.ts'
 import { eventually } from '../harness/eventually.ts'
@@ -11,13 +12,25 @@ import { Load } from '../harness/load/load.ts'
 /** Frequent snapshots: each implementation then starts from a snapshot that the other wrote. */
 const settings = { 'metadata.log.max.record.bytes.between.snapshots': '16384' }
 
+/** Longer than two records of an idle controller take, and shorter than the fetch timeout. */
+const LAG_MS = 1200
+
 const nameOf = (node: BrokerNode): string => `node ${node.id} (${node.target})`
 
-async function killAndRestart(cluster: Cluster, load: Load, node: BrokerNode): Promise<void> {
+/** The `lagging` nodes miss the last records before the kill. */
+async function killAndRestart(
+  cluster: Cluster,
+  load: Load,
+  node: BrokerNode,
+  lagging: readonly BrokerNode[] = [],
+): Promise<void> {
   await cluster.electPreferredLeaders()
   await load.progress('the election of preferred leaders')
   await load.burst()
+  for (const other of lagging) other.signal('SIGSTOP')
+  if (lagging.length > 0) await sleep(LAG_MS)
   await node.kill()
+  for (const other of lagging) other.signal('SIGCONT')
   await load.progress(`the kill of ${nameOf(node)}`)
   await node.start()
   await cluster.inSync()
@@ -52,7 +65,9 @@ async function activate(cluster: Cluster, load: Load, target: Target): Promise<v
   for (let attempt = 0; attempt < 20; attempt++) {
     const active = await cluster.activeController()
     if (active.target === target) return
-    await killAndRestart(cluster, load, active)
+    // With equal logs, the voter that gives its leader up last mostly wins, which is Apache Kafka's.
+    const rivals = cluster.controllers.filter((node) => node !== active && node.target !== target)
+    await killAndRestart(cluster, load, active, rivals)
   }
   throw new Error(`no node of ${target} became the active controller`)
 }

@@ -106,18 +106,17 @@ function planTopology(seed: number, names: readonly string[], id: string, disord
     const queries = names.map((name) => ({ name, ...topologies.add(name) }))
     return { queries, topology: builder.build(), holdsResults: topologies.holdsResults }
   }
-  const { topology, holdsResults } = build({ hasHistory: false, isolatesInputs: false })
-  return build({
-    hasHistory: disorderMs > 0 || holdsResults,
-    isolatesInputs: warnsOfCycle(topology),
-  })
+  const { holdsResults } = build({ hasHistory: false, isolatesInputs: false })
+  const hasHistory = disorderMs > 0 || holdsResults
+  const plain = build({ hasHistory, isolatesInputs: false })
+  return warnsOfCycle(plain.topology) ? build({ hasHistory, isolatesInputs: true }) : plain
 }
 
 /** Streams says that such a topology depends on timing, unless its inputs are repartitioned. */
 function warnsOfCycle(topology: Topology): boolean {
   const plan = topology.plan('cycles', {})
   const flow = new Flow(plan, { watermarks: 'auto', watermarkDelayedTopics: [] })
-  return plan.subtopologies.some((subtopology) => flow.unorderedTopics(subtopology).length > 0)
+  return flow.stages.unordered.length > 0
 }
 
 export function describeJob({ seed, topology, mode, servers, sources, disorderMs }: Job): string {

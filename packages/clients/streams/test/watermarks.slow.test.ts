@@ -367,6 +367,49 @@ for (const isRepartitioned of [false, true])
     },
   )
 
+simulated('a window is complete behind a topic that a task feeds itself', async (cluster) => {
+  await cluster.createTopics(2, 'other')
+  const define = (builder: StreamsBuilder) => {
+    const stream = builder.stream('in').filter((_key, value) => value !== 'tick')
+    const moved = stream.repartition()
+    stream.merge(moved).to('other')
+    return moved
+  }
+  await write(cluster, 'in', [...clicks(600), [0, 9000, 'tick'], [1, 9000, 'tick']])
+  await using _ = await cluster.start(countWindows(define, { isFinal: true }), ALL)
+  assert.equal(await counted(cluster, 15_000), 600)
+  assert.doesNotMatch(cluster.log.join(), /cannot wait/)
+})
+
+simulated(
+  'a stream that meets its own repartition before a window gets a warning',
+  async (cluster) => {
+    const define = (builder: StreamsBuilder) => {
+      const stream = builder.stream('in')
+      return stream.merge(stream.repartition({ name: 'again' }))
+    }
+    await using _ = await cluster.start(countWindows(define))
+    assert.match(cluster.log.join('\n'), /cannot wait.*app-again-repartition/)
+  },
+)
+
+simulated('a foreign-key join of a versioned table gets no warning', async (cluster) => {
+  await cluster.createTopics(2, 'right')
+  const topology = buildTopology((builder) =>
+    builder
+      .table('in', { store: 'versions', historyRetentionMs: 1000 })
+      .join(
+        builder.table('right'),
+        (value) => value,
+        (one) => one,
+      )
+      .toStream()
+      .to('out'),
+  )
+  await using _ = await cluster.start(topology)
+  assert.doesNotMatch(cluster.log.join(), /cannot wait/)
+})
+
 simulated('the watermark releases suppressed windows and unmatched records', async (cluster) => {
   await cluster.createTopics(2, 'right')
   const topology = buildTopology((builder) => {

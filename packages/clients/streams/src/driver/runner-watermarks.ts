@@ -4,17 +4,18 @@ import type { StreamTask } from '../task/stream-task.ts'
 import { Flow } from '../watermarks/flow.ts'
 import { ownPart, sourcePart, Watermark } from '../watermarks/idleness.ts'
 import type { OutputProgress } from '../watermarks/progress.ts'
+import type { Stage } from '../watermarks/stages.ts'
 
 /** That of the writers of a source partition; undefined for a repartition topic. */
 type ProgressOf = (queue: RecordQueue) => OutputProgress | undefined
 
 interface Closing {
   readonly task: StreamTask
+  readonly stage: Stage
   readonly watermark: Watermark
-  /** The queues that move the task's time, and the repartition topics that it writes. */
+  /** The queues that move the stage's time, and the repartition topics that it writes. */
   readonly queues: readonly RecordQueue[]
   readonly feeds: readonly string[]
-  readonly sinksToWindows: readonly string[]
   inputMs: number
   outputMs: number
 }
@@ -30,14 +31,15 @@ export class RunnerWatermarks {
       for (const { scope } of tasks) scope.useWatermarks(new Set(), flow.delayedStores)
     this.#tasks = tasks
       .filter((task) => closing.some(({ id }) => id === task.subtopology))
-      .map((task) => ({
+      .flatMap((task) => flow.stages.of(task.subtopology).map((stage) => ({ task, stage })))
+      .map(({ task, stage }) => ({
         task,
+        stage,
         watermark: new Watermark(config.watermarkIdleMs),
-        queues: task.input.queues.filter(({ source }) => flow.movesTime(source)),
-        feeds: task.input.queues.flatMap(({ source }) => flow.topicsFedBy(source)),
-        sinksToWindows: closing.flatMap((part) =>
-          part.id === task.subtopology ? flow.sinksToWindows(part) : [],
+        queues: task.input.queues.filter(
+          ({ source }) => stage.sources.includes(source) && flow.graph.movesTime(source),
         ),
+        feeds: stage.sources.flatMap((source) => flow.topicsFedBy(source)),
         inputMs: -1,
         outputMs: -1,
       }))
@@ -51,7 +53,7 @@ export class RunnerWatermarks {
       const timeMs = timesMs[index] ?? -1
       if (timeMs <= closing.inputMs) continue
       closing.inputMs = timeMs
-      closing.outputMs = (await closing.task.advanceTo(timeMs, closing.sinksToWindows)).toWindowsMs
+      closing.outputMs = (await closing.task.advanceTo(timeMs, closing.stage)).toWindowsMs
     }
   }
 
@@ -70,7 +72,10 @@ export class RunnerWatermarks {
       if (part !== undefined) parts.set(queue.key, part)
       for (const { task: writer, queues: inputs, feeds, outputMs } of this.#tasks)
         if (feeds.includes(queue.topic))
-          parts.set(writer.id, writerPart(inputs.map(partOf), outputMs, completeAtMs))
+          parts.set(
+            `${writer.id} ${queue.key}`,
+            writerPart(inputs.map(partOf), outputMs, completeAtMs),
+          )
     }
     return watermark.take(parts, task.scope.clock.monotonicMs())
   }

@@ -9,6 +9,7 @@ import type { Expiring } from '../state/kinds/timed-rows.ts'
 import type { StoreHost } from '../state/store-builder.ts'
 import type { SourceNode, Subtopology } from '../topology/plan.ts'
 import type { PassedWatermarks } from '../watermarks/progress.ts'
+import type { Stage } from '../watermarks/stages.ts'
 import { processingFailed } from './failures.ts'
 import { ProcessorStep } from './processor-step.ts'
 import type { Step } from './processor-step.ts'
@@ -163,23 +164,23 @@ export class StreamTask {
   }
 
   /**
-   * Moves the time of each operator to a watermark, once the records before that have reached it.
+   * Moves each operator of a stage to a watermark, once the records before that have reached it.
    * The caches must be empty, and nothing in flight.
    */
   async advanceTo(
     watermarkMs: number,
-    sinksToWindows: readonly string[],
+    { nodes, sinksToWindows }: Stage,
   ): Promise<PassedWatermarks> {
-    const timesMs = new Map(this.#steps.keys().map((name) => [name, watermarkMs]))
+    const timesMs = new Map(nodes.values().map((name) => [name, watermarkMs]))
     const storeTimesMs = new Map<string, number>()
-    for (const step of this.processors) {
+    for (const step of this.processors.filter(({ name }) => nodes.has(name))) {
       this.#withoutInput(() => step.advance(timesMs, storeTimesMs))
       for (this.flush(); this.inFlight > 0; this.flush()) await this.settle()
     }
     for (const [store, timeMs] of storeTimesMs) this.#expire(store, timeMs)
     const lowestAt = (names: readonly string[]): number =>
       Math.max(-1, Math.min(watermarkMs, ...names.map((name) => timesMs.get(name) ?? -1)))
-    return { allMs: lowestAt([...timesMs.keys()]), toWindowsMs: lowestAt(sinksToWindows) }
+    return { allMs: lowestAt([...nodes]), toWindowsMs: lowestAt(sinksToWindows) }
   }
 
   /** Empties the record caches. Their entries may start asynchronous steps. */

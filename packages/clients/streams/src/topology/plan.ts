@@ -50,9 +50,10 @@ export interface SourceNode {
 
 /**
  * A `lookup` joins records with a table, and a `history` keeps that table's replaced rows. A
- * `closing` operator emits results when time passes.
+ * `closing` operator emits results when time passes. A join of tables reads the `latest` rows, and
+ * has the same result in the end whatever their order.
  */
-export type Timing = 'lookup' | 'history' | 'closing'
+export type Timing = 'lookup' | 'history' | 'closing' | 'latest'
 
 export interface ProcessorNode {
   readonly kind: 'processor'

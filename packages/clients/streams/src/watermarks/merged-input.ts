@@ -1,6 +1,8 @@
 import type { Consumer } from '@samsa/client'
+import { present } from '@samsa/stdx'
 
 import type { RecordQueue } from '../task/record-queue.ts'
+import type { StreamTask } from '../task/stream-task.ts'
 import { TaskInput } from '../task/task-input.ts'
 import type { InputWait } from '../task/task-input.ts'
 import type { TaskScope } from '../task/task-scope.ts'
@@ -10,12 +12,15 @@ import type { Lane } from './lanes.ts'
 import { Marks } from './marks.ts'
 import { ENDED, NO_PROGRESS, slower } from './progress.ts'
 import type { OutputProgress, Progress } from './progress.ts'
+import type { Stage } from './stages.ts'
 import { UNKNOWN_WRITER } from './stamp.ts'
 import type { SurveyResult, Writers } from './survey.ts'
 
-/** Inputs that wait for each other. */
+/** The inputs of a stage. */
 interface Group {
-  readonly queues: RecordQueue[]
+  readonly stage: Stage
+  readonly watermark: Watermark
+  readonly inputs: Input[]
   /** By rank. */
   readonly feeds: Feed[]
   wait: { readonly feed: Feed; readonly sinceMs: number } | undefined
@@ -64,20 +69,22 @@ type Positions = Pick<Consumer, 'currentPosition' | 'currentLag'>
 export class MergedInput extends TaskInput {
   readonly #scope: TaskScope
   readonly #consumer: Positions
-  readonly #watermark: Watermark
   readonly #inputs: Input[] = []
-  /** The inputs that run ahead of the others, because these wait for their results. */
-  readonly #ahead: Group = { queues: [], feeds: [], wait: undefined }
-  readonly #others: Group = { queues: [], feeds: [], wait: undefined }
+  readonly #groups: readonly Group[]
   #monotonicMs = 0
 
-  constructor(scope: TaskScope, queues: readonly RecordQueue[], flow: Flow, consumer: Positions) {
+  constructor({ scope, input, subtopology }: StreamTask, flow: Flow, consumer: Positions) {
     super(scope, undefined)
     this.#scope = scope
     this.#consumer = consumer
-    this.#watermark = new Watermark(scope.config.watermarkIdleMs)
-    this.queues.push(...queues)
-    for (const queue of queues) this.#addInput(queue, flow)
+    this.#groups = flow.stages.of(subtopology).map((stage) => {
+      const watermark = new Watermark(scope.config.watermarkIdleMs)
+      return { stage, watermark, inputs: [], feeds: [], wait: undefined }
+    })
+    this.queues.push(...input.queues)
+    for (const group of this.#groups)
+      for (const queue of this.queues)
+        if (group.stage.sources.includes(queue.source)) this.#addInput(group, queue, flow)
   }
 
   override get isReady(): boolean {
@@ -85,26 +92,26 @@ export class MergedInput extends TaskInput {
   }
 
   override get lacksInput(): boolean {
-    return this.#inputs.some(({ group }) => group.wait !== undefined)
+    return this.#groups.some(({ wait }) => wait !== undefined)
   }
 
   override get hasUpstreamLag(): boolean {
     const nowMs = this.#scope.clock.monotonicMs()
-    const feeds = [...this.#ahead.feeds, ...this.#others.feeds]
+    const feeds = this.#groups.flatMap((group) => group.feeds)
     return !feeds.every(({ progress }) => isRecent(progress.completeAtMs, nowMs))
   }
 
   override get wait(): InputWait | undefined {
-    const wait = this.#ahead.wait ?? this.#others.wait
+    const wait = this.#groups.find((group) => group.wait !== undefined)?.wait
     if (wait === undefined) return undefined
     const { feed, sinceMs } = wait
     const { topic, partition } = feed.progress.slowest ?? feed.input.queue
     return { topic, partition, waitMs: Math.round(this.#scope.clock.monotonicMs() - sinceMs) }
   }
 
-  /** When a survey can confirm the next watermark, on the monotonic clock. */
-  get confirmableAtMs(): number {
-    return this.#watermark.confirmableAtMs
+  /** When a survey can confirm the next watermark of each stage, on the monotonic clock. */
+  get confirmableAtMs(): number[] {
+    return this.#groups.map(({ watermark }) => watermark.confirmableAtMs)
   }
 
   learn({ endOffsets, writers }: SurveyResult): void {
@@ -137,13 +144,19 @@ export class MergedInput extends TaskInput {
   }
 
   override next(): RecordQueue | undefined {
-    return this.#nextOf(this.#ahead) ?? this.#nextOf(this.#others)
+    for (const group of this.#groups) {
+      const queue = this.#nextOf(group)
+      if (queue !== undefined) return queue
+    }
+    return undefined
   }
 
-  /** The time up to which the task has processed the records of all source partitions, or -1. */
-  takeWatermark(): number {
+  /** The time up to which a stage has processed the records of all source partitions, or -1. */
+  takeWatermark(stage: Stage): number {
+    const group = this.#groups.find((candidate) => candidate.stage === stage)
+    const { inputs, watermark } = present(group, 'a stage of this task')
     const parts = new Map<string, OutputProgress>()
-    for (const { queue, processed, movesTime } of this.#inputs) {
+    for (const { queue, processed, movesTime } of inputs) {
       const writers = processed.reach(queue.processedOffset)
       if (writers === undefined) return -1
       for (const [writer, progress] of writers) {
@@ -152,16 +165,16 @@ export class MergedInput extends TaskInput {
         parts.set(`${writer} ${queue.key}`, movesTime ? part : ownPart(-1, progress.completeAtMs))
       }
     }
-    return this.#watermark.take(parts, this.#scope.clock.monotonicMs())
+    return watermark.take(parts, this.#scope.clock.monotonicMs())
   }
 
-  #addInput(queue: RecordQueue, flow: Flow): void {
+  #addInput(group: Group, queue: RecordQueue, flow: Flow): void {
     const input: Input = {
-      group: flow.roleOf(queue.source) === 'ahead' ? this.#ahead : this.#others,
+      group,
       queue,
       rank: Number(flow.looksUp(queue.source)),
-      isFeedback: flow.isFeedback(queue.source),
-      movesTime: flow.movesTime(queue.source),
+      isFeedback: flow.stages.feedback.includes(queue.source),
+      movesTime: flow.graph.movesTime(queue.source),
       waitsForSlowProducers: flow.waitsForSlowProducers(queue.source),
       arrivals: queue.lanes?.arrivals ?? new Marks(),
       received: new Marks(),
@@ -172,7 +185,7 @@ export class MergedInput extends TaskInput {
       unstamped: queue.lanes?.of(UNKNOWN_WRITER),
     }
     this.#inputs.push(input)
-    input.group.queues.push(queue)
+    group.inputs.push(input)
     this.#updateFeeds(input)
   }
 
@@ -216,7 +229,7 @@ export class MergedInput extends TaskInput {
 
   #choose(group: Group): RecordQueue | undefined {
     // A record that was chosen may have had to wait for its schema, or for asynchronous steps.
-    for (const queue of group.queues) if (queue.lanes?.chosen !== undefined) return queue
+    for (const { queue } of group.inputs) if (queue.lanes?.chosen !== undefined) return queue
     let first: Feed | undefined
     let firstMs = Infinity
     for (const feed of group.feeds) {

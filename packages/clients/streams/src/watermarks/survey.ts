@@ -93,7 +93,7 @@ export class Survey {
     const closing = plan.subtopologies
       .filter((part) => this.#flow.closesWindows(part))
       .flatMap(sourcesOf)
-    const moving = sources.filter((source) => this.#flow.movesTime(source))
+    const moving = sources.filter((source) => this.#flow.graph.movesTime(source))
     const marks = new Map(this.#inputs.map((input) => [input.key, input.marks]))
     return tasks.flatMap(({ id, inputs }) =>
       inputs.map((input) => {
@@ -108,7 +108,7 @@ export class Survey {
           reader: writerId(id),
           feeds: this.#flow.topicsFedBy(source),
           isInternal: source.isInternal === true,
-          isOnCycle: this.#flow.isOnCycle(source),
+          isOnCycle: this.#flow.graph.isOnCycle(source),
           feedsOutput: this.#flow.feedsOutput(source),
           movesTime: moving.includes(source),
           commitsWatermark: moving.includes(source) && closing.includes(source),

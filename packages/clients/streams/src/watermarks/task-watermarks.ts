@@ -1,3 +1,5 @@
+import { present } from '@samsa/stdx'
+
 import { decodeOffsetMetadata } from '../runtime/offset-metadata.ts'
 import type { MergeState } from '../runtime/offset-metadata.ts'
 import type { StartOffset } from '../runtime/start-offsets.ts'
@@ -8,6 +10,15 @@ import type { Subtopology } from '../topology/plan.ts'
 import { Lanes } from './lanes.ts'
 import { MergedInput } from './merged-input.ts'
 import { NONE_PASSED } from './progress.ts'
+import type { PassedWatermarks } from './progress.ts'
+import type { Stage } from './stages.ts'
+
+/** The watermarks before and behind the operators of a stage. */
+interface StageTimes {
+  readonly stage: Stage
+  inputMs: number
+  passed: PassedWatermarks
+}
 
 /** Sets an active task up for watermarks, and supplies what it commits about them. */
 export class TaskWatermarks {
@@ -17,10 +28,8 @@ export class TaskWatermarks {
   readonly #task: StreamTask
   readonly #isEnabled: boolean
   readonly #closesWindows: boolean
-  readonly #sinksToWindows: readonly string[]
   readonly #merged: MergedInput | undefined
-  #inputWatermarkMs = -1
-  #passed = NONE_PASSED
+  readonly #times: readonly StageTimes[]
 
   /** The task must have its queues. */
   constructor(
@@ -47,14 +56,18 @@ export class TaskWatermarks {
     this.#task = task
     this.#isEnabled = watermarks !== 'none' && !mayBeOfJava
     this.#closesWindows = flow.closesWindows(subtopology)
-    this.#sinksToWindows = flow.sinksToWindows(subtopology)
+    this.#times = flow.stages
+      .of(subtopology.id)
+      .map((stage) => ({ stage, inputMs: -1, passed: NONE_PASSED }))
     this.isAwaited = watermarks !== 'none' && flow.isAwaited(subtopology)
     if (this.#isEnabled) scope.useWatermarks(flow.stampedTopics, flow.delayedStores)
     for (const [index, { topic, partition, offset }] of starts.entries()) {
       const { processed, passed = NONE_PASSED } = committed[index]?.merge ?? {}
-      if (passed.toWindowsMs > this.#passed.toWindowsMs) this.#passed = passed
+      const queue = task.queue(topic, partition)
+      const times = this.#timesOf(queue)
+      if (passed.toWindowsMs > times.passed.toWindowsMs) times.passed = passed
       if (scope.stampedTopics.has(topic) || (processed?.size ?? 0) > 0)
-        task.queue(topic, partition).lanes = new Lanes(spool, offset, processed)
+        queue.lanes = new Lanes(spool, offset, processed)
     }
     const hasChoice =
       input.queues.length > 1 || input.queues.some(({ source }) => source.isInternal)
@@ -62,7 +75,7 @@ export class TaskWatermarks {
     const followsUpstream = this.#closesWindows && scope.config.watermarkUpstream !== undefined
     const needsSurveys = hasChoice || followsUpstream
     if (merges && needsSurveys)
-      task.input = this.#merged = new MergedInput(scope, input.queues, flow, thread.consumer)
+      task.input = this.#merged = new MergedInput(task, flow, thread.consumer)
   }
 
   start(): void {
@@ -78,15 +91,22 @@ export class TaskWatermarks {
   /** Closes the windows that the watermark has passed. A commit must follow. */
   async advance(): Promise<void> {
     if (!this.#closesWindows || this.#thread.watermarks.isPaused) return
-    const watermarkMs = this.#merged?.takeWatermark() ?? this.#task.scope.streamTimeMs
-    if (watermarkMs <= this.#inputWatermarkMs) return
-    this.#inputWatermarkMs = watermarkMs
-    this.#passed = await this.#task.advanceTo(watermarkMs, this.#sinksToWindows)
+    for (const times of this.#times) {
+      const watermarkMs = this.#merged?.takeWatermark(times.stage) ?? this.#task.scope.streamTimeMs
+      if (watermarkMs <= times.inputMs) continue
+      times.inputMs = watermarkMs
+      times.passed = await this.#task.advanceTo(watermarkMs, times.stage)
+    }
   }
 
-  stateOf({ lanes }: RecordQueue, offset: number): MergeState | undefined {
-    const processed = lanes?.processedBeyond(offset) ?? new Map()
+  stateOf(queue: RecordQueue, offset: number): MergeState | undefined {
+    const processed = queue.lanes?.processedBeyond(offset) ?? new Map()
     const isNeeded = this.#isEnabled || processed.size > 0
-    return isNeeded ? { passed: this.#passed, processed } : undefined
+    return isNeeded ? { passed: this.#timesOf(queue).passed, processed } : undefined
+  }
+
+  #timesOf({ source }: RecordQueue): StageTimes {
+    const times = this.#times.find(({ stage }) => stage.sources.includes(source))
+    return present(times, `the stage of ${source.name}`)
   }
 }

@@ -47,7 +47,7 @@ export class ThreadWatermarks {
     this.#signal = clients.signal
     this.#survey = new Survey(app, clients, this.flow)
     this.#wake = wake
-    const topics = plan.subtopologies.flatMap((part) => this.flow.unorderedTopics(part))
+    const topics = this.flow.stages.unordered.map((source) => String(source.topics))
     if (topics.length > 0 && config.watermarks !== 'none')
       app.logger.warn(
         'A window or a join cannot wait for a topic that its own sub-topology feeds, so its results depend on timing. Repartition its other inputs too',
@@ -79,8 +79,8 @@ export class ThreadWatermarks {
     for (const [{ wait, confirmableAtMs }, closesWindows] of this.#inputs) {
       if (wait === undefined && !closesWindows) continue
       intervalMs = Math.min(intervalMs, LONGEST_INTERVAL_MS, (wait?.waitMs ?? Infinity) / 16)
-      if (confirmableAtMs > this.#surveyedAtMs)
-        intervalMs = Math.min(intervalMs, confirmableAtMs - this.#surveyedAtMs)
+      for (const atMs of confirmableAtMs)
+        if (atMs > this.#surveyedAtMs) intervalMs = Math.min(intervalMs, atMs - this.#surveyedAtMs)
     }
     if (intervalMs === Infinity) return Infinity
     // While queries wait for their turns, most surveys would find no progress.

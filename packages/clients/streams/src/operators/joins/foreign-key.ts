@@ -12,7 +12,7 @@ import { Serdes } from '../../serdes/serdes.ts'
 import type { Cached } from '../../state/store-builder.ts'
 import type { KeyValueStore, ValueTimestampHeaders } from '../../state/store.ts'
 import { latest } from '../aggregates.ts'
-import { derived } from '../operator.ts'
+import { derived, timed } from '../operator.ts'
 import type { Callback, Operator } from '../operator.ts'
 import { valueOf } from '../table-store.ts'
 import type { TableView } from '../table-store.ts'
@@ -184,7 +184,7 @@ export function respondToSubscriptions(
   join: ForeignKeyJoin,
   right: TableView,
 ): Operator<Subscription> {
-  return (context) => {
+  return timed('latest', (context) => {
     const rows = right.open(context)
     // A cache forwards nothing if a row is added and deleted between two flushes. So a row leaves
     // the cache before a subscriber sees it.
@@ -212,7 +212,7 @@ export function respondToSubscriptions(
       },
       close: () => rows.close?.(),
     }
-  }
+  })
 }
 
 export function notifySubscribers(join: ForeignKeyJoin, isVersioned: boolean): Operator<Change> {
@@ -237,7 +237,7 @@ export function joinResponses(
   join: ForeignKeyJoin,
   left: TableView,
 ): Operator<SubscriptionResponse> {
-  return (context) => {
+  return timed('latest', (context) => {
     const rows = left.open(context)
     const { hashOf } = openSerdes(context, join)
     const handleStale = (record: StreamRecord<unknown, SubscriptionResponse>, value: unknown) => {
@@ -268,5 +268,5 @@ export function joinResponses(
       },
       close: () => rows.close?.(),
     }
-  }
+  })
 }

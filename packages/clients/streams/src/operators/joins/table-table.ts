@@ -1,6 +1,6 @@
 import type { Change } from '../../serdes/change.ts'
 import { latest } from '../aggregates.ts'
-import { derived } from '../operator.ts'
+import { derived, timed } from '../operator.ts'
 import type { Callback, Operator } from '../operator.ts'
 import { PassingChanges } from '../passing-changes.ts'
 import { change, openWriter, rowOf, valueOf } from '../table-store.ts'
@@ -40,7 +40,7 @@ export function tableJoinSide(
     isLeft ? joinRows(join, own, other, key) : joinRows(join, other, own, key)
   const ownSide = `${join.name} ${isLeft}`
   const otherSide = `${join.name} ${!isLeft}`
-  return (context) => {
+  return timed('latest', (context) => {
     // If both rows have changed in their caches, the first to leave must meet the other's old value.
     // Otherwise two deletions would each find nothing to delete. The test driver does as Java does.
     const others = (isLeft ? join.right : join.left).open(context, context.runsOnCluster)
@@ -69,7 +69,7 @@ export function tableJoinSide(
       },
       close: () => others.close?.(),
     }
-  }
+  })
 }
 
 export function storeJoined(store: TableStore, demand: Demand): Operator<Change> {

@@ -17,30 +17,39 @@ import { serveTopology } from '../e2e/random-jobs/topology-service.ts'
 const BROKER = { ...SINGLE_NODE, 'log.index.size.max.bytes': '4096' }
 const BOOTSTRAP = 'broker:9092'
 
-export const scenario: Scenario = {
-  name: 'random-jobs',
-  async run(seed, print) {
-    using simulation = new Simulation({ seed })
-    const logging = simLogging(print && ((line) => print(`${simulation.nowMs.toFixed(0)} ${line}`)))
-    const config = new BrokerConfig(new Map(Object.entries(BROKER)))
-    const broker = simulation.node('broker', (world) => startNode({ world, config, logging }).ready)
-    broker.start()
-    const job = planJob(seed, broker.world.clock.nowMs())
-    print?.([describeJob(job), ...job.queries.map(({ ours }) => ours)].join('\n'))
-    const expected = await expectedRows(job)
-    const servers = ['a', 'b', 'c']
-      .slice(0, job.servers)
-      .map((host) => addServer(simulation, job, host, logging.logger(host)))
-    let isDone = false
-    const tester = simulation.node('tester', async (world) => {
-      const kafka = new Kafka({ bootstrapServers: BOOTSTRAP, world })
-      await new Play(job, { world, kafka, servers, patienceMs: 60_000, print }).run(expected)
-      isDone = true
-    })
-    tester.start()
-    assert.ok(await simulation.until(() => isDone, 900_000), 'the job has not ended')
-    return simulation.nowMs
-  },
+export const scenario = jobScenario('random-jobs', planJob)
+
+export function jobScenario(name: string, plan: (seed: number, nowMs: number) => Job): Scenario {
+  return {
+    name,
+    async run(seed, print) {
+      using simulation = new Simulation({ seed })
+      const logging = simLogging(
+        print && ((line) => print(`${simulation.nowMs.toFixed(0)} ${line}`)),
+      )
+      const config = new BrokerConfig(new Map(Object.entries(BROKER)))
+      const broker = simulation.node(
+        'broker',
+        (world) => startNode({ world, config, logging }).ready,
+      )
+      broker.start()
+      const job = plan(seed, broker.world.clock.nowMs())
+      print?.([describeJob(job), ...job.queries.map(({ ours }) => ours)].join('\n'))
+      const expected = await expectedRows(job)
+      const servers = ['a', 'b', 'c']
+        .slice(0, job.servers)
+        .map((host) => addServer(simulation, job, host, logging.logger(host)))
+      let isDone = false
+      const tester = simulation.node('tester', async (world) => {
+        const kafka = new Kafka({ bootstrapServers: BOOTSTRAP, world })
+        await new Play(job, { world, kafka, servers, patienceMs: 60_000, print }).run(expected)
+        isDone = true
+      })
+      tester.start()
+      assert.ok(await simulation.until(() => isDone, 900_000), 'the job has not ended')
+      return simulation.nowMs
+    },
+  }
 }
 
 function addServer(simulation: Simulation, job: Job, host: string, logger: Logger): Server {

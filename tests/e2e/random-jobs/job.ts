@@ -44,12 +44,15 @@ export interface Job {
   readonly settings: readonly (readonly [string, string])[]
 }
 
-/** Eight seeds in a row have each mode in SQL and in the DSL, and 24 with each number of servers. */
-export function planJob(seed: number, nowMs: number): Job {
+/**
+ * Eight seeds in a row have each mode in SQL and in the DSL, and 24 with each number of servers.
+ * `hasStages` asks for a topology in which a task waits for its own results, which few have.
+ */
+export function planJob(seed: number, nowMs: number, { hasStages = false } = {}): Job {
   const random = new Prng(seed)
   const id = `J${seed}`
-  const isSql = seed % 8 < 4
-  const isLarge = seed >= FIRST_LARGE_SEED
+  const isSql = !hasStages && seed % 8 < 4
+  const isLarge = !hasStages && seed >= FIRST_LARGE_SEED
   const disorderMs = random.pick([0, 0, 0, 3000, 15_000])
   const common = random.between(1, 8)
   // The DSL only joins topics that have the same number of partitions.
@@ -65,8 +68,13 @@ export function planJob(seed: number, nowMs: number): Job {
     count: isLarge ? 1500 : 200,
     disorderMs,
   })
-  const names = Array.from({ length: isLarge ? 3 : 1 }, (_, index) => `${id}_Q${index}`)
-  const dsl = isSql ? undefined : planTopology(random.uint32(), names, id, disorderMs)
+  const names = Array.from(
+    { length: isLarge || hasStages ? 3 : 1 },
+    (_, index) => `${id}_Q${index}`,
+  )
+  const nextTopology = () => planTopology(random.uint32(), names, id, disorderMs)
+  let dsl = isSql ? undefined : nextTopology()
+  if (hasStages) while (dsl?.hasStages !== true) dsl = nextTopology()
   const queries =
     dsl?.queries ??
     names.map((name) => ({
@@ -104,19 +112,21 @@ function planTopology(seed: number, names: readonly string[], id: string, disord
     const builder = new StreamsBuilder()
     const topologies = new Topologies(new Prng(seed), builder, { id, disorderMs, ...remedies })
     const queries = names.map((name) => ({ name, ...topologies.add(name) }))
-    return { queries, topology: builder.build(), holdsResults: topologies.holdsResults }
+    const topology = builder.build()
+    return { queries, topology, holdsResults: topologies.holdsResults, ...findCycles(topology) }
   }
   const { holdsResults } = build({ hasHistory: false, isolatesInputs: false })
   const hasHistory = disorderMs > 0 || holdsResults
   const plain = build({ hasHistory, isolatesInputs: false })
-  return warnsOfCycle(plain.topology) ? build({ hasHistory, isolatesInputs: true }) : plain
+  return plain.warns ? build({ hasHistory, isolatesInputs: true }) : plain
 }
 
-/** Streams says that such a topology depends on timing, unless its inputs are repartitioned. */
-function warnsOfCycle(topology: Topology): boolean {
+/** Streams `warns` of a topology that depends on timing, unless its inputs are repartitioned. */
+function findCycles(topology: Topology): { warns: boolean; hasStages: boolean } {
   const plan = topology.plan('cycles', {})
-  const flow = new Flow(plan, { watermarks: 'auto', watermarkDelayedTopics: [] })
-  return flow.stages.unordered.length > 0
+  const { stages } = new Flow(plan, { watermarks: 'auto', watermarkDelayedTopics: [] })
+  const hasStages = plan.subtopologies.some(({ id }) => stages.of(id).length > 1)
+  return { warns: stages.unordered.length > 0, hasStages }
 }
 
 export function describeJob({ seed, topology, mode, servers, sources, disorderMs }: Job): string {

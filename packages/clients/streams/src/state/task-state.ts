@@ -64,6 +64,10 @@ export class TaskState {
     return this.stores.get(name)?.opened.store
   }
 
+  flushCache(name: string): void {
+    this.stores.get(name)?.opened.flush?.()
+  }
+
   attach(host: StoreHost): void {
     for (const store of this.stores.values()) store.host = host
   }

@@ -44,6 +44,8 @@ export class RecordQueue implements ReaderQueue {
   isAwaited = false
   /** They take the place of the batches if the records are merged by time. */
   lanes: Lanes | undefined
+  /** The stores whose caches are emptied before each of its records. */
+  flushedStores: readonly string[] = []
   /** The highest timestamp that was processed, or -1. */
   partitionTimeMs = -1
   /** The next record, once `peek` has deserialized it. */

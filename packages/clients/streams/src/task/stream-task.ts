@@ -29,6 +29,7 @@ interface Stores {
   readonly directory: string | undefined
   attach(host: StoreHost): void
   store(name: string): unknown
+  flushCache(name: string): void
   flushCaches(): void
 }
 
@@ -148,6 +149,7 @@ export class StreamTask {
         return count
       const queue = count < limit ? input.next() : undefined
       if (queue?.head === undefined) return count
+      for (const store of queue.flushedStores) this.#flushCache(store)
       if (scope.inFlight > 0 && !this.#admits(queue.source)) return count
       if (!scope.supervisor.admits()) return count
       this.#processHead(queue, queue.head)
@@ -221,6 +223,10 @@ export class StreamTask {
     }
     this.scope.isClosed = true
     if (errors.length > 0) throw errors[0]
+  }
+
+  #flushCache(store: string): void {
+    this.#withoutInput(() => this.#state.flushCache(store))
   }
 
   #expire(name: string, watermarkMs: number): void {

@@ -2,7 +2,7 @@ import type { StreamsValues } from '../config/streams-config.ts'
 import { reads, sourcesOf } from '../task/source-topics.ts'
 import type { SourceNode, Subtopology, TopologyNode } from '../topology/plan.ts'
 import type { TopologyPlan } from '../topology/plan.ts'
-import { has, PlanGraph, storesOf, timedStores } from './plan-graph.ts'
+import { has, PlanGraph, reachable, storesOf, timedStores } from './plan-graph.ts'
 import { Stages } from './stages.ts'
 
 /** Which sources of a plan feed which repartition topics, and where their order matters. */
@@ -90,6 +90,25 @@ export class Flow {
   /** Whether the records of a source are joined with a table. */
   looksUp(source: SourceNode): boolean {
     return this.graph.pathOf(source).some(has('lookup'))
+  }
+
+  /**
+   * The stores whose record caches can hold changes back from a table that the records of a source
+   * look up. Parents come before their children.
+   */
+  cachesBeforeLookups(source: SourceNode): string[] {
+    const { nodes, stores } = this.graph.homeOf(source)
+    const lookedUp = this.graph.pathOf(source).filter(has('lookup')).flatMap(storesOf)
+    const written = (node: TopologyNode): readonly string[] =>
+      has('lookup')(node) || has('latest')(node) ? [] : storesOf(node)
+    const parentsOf = ({ name }: TopologyNode): TopologyNode[] =>
+      nodes.filter((node) => node.kind !== 'sink' && node.children.includes(name))
+    const tables = nodes.filter((node) => written(node).some((store) => lookedUp.includes(store)))
+    const earlier = reachable(tables.flatMap(parentsOf), parentsOf)
+    return nodes
+      .filter((node) => earlier.includes(node))
+      .flatMap(written)
+      .filter((name) => stores.some(({ builder }) => builder.name === name && builder.caching))
   }
 
   #findDelayed(topics: readonly string[]): string[] {

@@ -64,6 +64,7 @@ export class TaskWatermarks {
     for (const [index, { topic, partition, offset }] of starts.entries()) {
       const { processed, passed = NONE_PASSED } = committed[index]?.merge ?? {}
       const queue = task.queue(topic, partition)
+      if (this.#isEnabled) queue.flushedStores = flow.cachesBeforeLookups(queue.source)
       const times = this.#timesOf(queue)
       if (passed.toWindowsMs > times.passed.toWindowsMs) times.passed = passed
       if (scope.stampedTopics.has(topic) || (processed?.size ?? 0) > 0)

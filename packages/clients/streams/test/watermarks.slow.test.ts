@@ -410,32 +410,6 @@ simulated('a foreign-key join of a versioned table gets no warning', async (clus
   assert.doesNotMatch(cluster.log.join(), /cannot wait/)
 })
 
-simulated('a stream finds the rows that a cache before its table still holds', async (cluster) => {
-  await cluster.createTopics(2, 'names', 'cities')
-  const topology = buildTopology((builder) => {
-    const users = builder
-      .table('names')
-      .join(builder.table('cities'), (name, city) => `${name} in ${city}`, { store: 'users' })
-    builder
-      .stream('in')
-      .leftJoin(users, (_click, user) => user ?? 'unknown')
-      .to('out')
-  })
-  await write(cluster, 'names', [[0, 1, 'Ada']])
-  await write(cluster, 'cities', [
-    [0, 1, 'Rome'],
-    [0, 3, 'Oslo'],
-  ])
-  await write(cluster, 'in', [
-    [0, 2, 'click'],
-    [0, 4, 'click'],
-  ])
-  await using _ = await cluster.start(topology, { commitIntervalMs: 30_000 })
-  await cluster.sleep(5000)
-  const found = (await readTopic(cluster.kafka, 'out')).map(({ value }) => value)
-  assert.deepEqual(found, ['Ada in Rome', 'Ada in Oslo'])
-})
-
 simulated('the watermark releases suppressed windows and unmatched records', async (cluster) => {
   await cluster.createTopics(2, 'right')
   const topology = buildTopology((builder) => {

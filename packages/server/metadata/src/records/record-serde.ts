@@ -34,7 +34,7 @@ export function encodeMetadataRecord(record: MetadataRecord): Uint8Array {
     cause === undefined
       ? record.data
       : { ...record.data, [unknownTags]: [{ tag: CAUSE_TAG, data: Buffer.from(cause) }] }
-  return Buffer.concat([Uint8Array.from(head), ...encodeMessage(schema, record.version, data)])
+  return Buffer.concat([Buffer.from(head), ...encodeMessage(schema, record.version, data)])
 }
 
 /**

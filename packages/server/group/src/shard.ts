@@ -1,6 +1,5 @@
 import { errors } from '@samsa/protocol'
 import { decide } from '@samsa/coordinator'
-import { pushAll } from '@samsa/stdx'
 import type { Result } from '@samsa/coordinator'
 import type {
   AlterShareGroupOffsetsRequest,
@@ -411,13 +410,23 @@ export class GroupShard {
     })
   }
 
-  /** Deletes the offsets of deleted topics, given by name and former id. */
+  /**
+   * Topics were deleted; they are given by name and former id. Their offsets become obsolete. Call
+   * `deleteObsoleteOffsets` until none is left, and for a group before each of its requests.
+   */
   topicsDeleted(nowMs: number, topics: ReadonlyMap<string, string>): readonly Effect[] {
+    this.#offsets.markObsolete(topics)
     return this.#decide(nowMs, (scope) => {
       const records = forgetTopics(scope, new Set(topics.values()))
-      for (const [name, id] of topics)
-        pushAll(records, this.#offsets.keysOfTopic(name, id).map(offsetTombstone))
       if (records.length > 0) scope.decision.append(records, () => {}, { isSplittable: true })
+    })
+  }
+
+  /** Deletes at most `count` offsets of deleted topics: of these groups, by default of any. */
+  deleteObsoleteOffsets(nowMs: number, count: number, groupIds?: string[]): readonly Effect[] {
+    const records = this.#offsets.obsolete.take(count, groupIds).map(offsetTombstone)
+    return this.#decide(nowMs, ({ decision }) => {
+      if (records.length > 0) decision.append(records, () => {}, { isSplittable: true })
     })
   }
 

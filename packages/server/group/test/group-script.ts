@@ -176,17 +176,18 @@ export class GroupScript {
         )
       }
       case 'delete-topic':
-        return host.perform(
-          host.shard.topicsDeleted(
-            host.nowMs,
-            new Map([[name, values.text('id', host.topics.topic(name)?.id ?? '')]]),
-          ),
-        )
+        return this.#deleteTopic(name, values.text('id', host.topics.topic(name)?.id ?? ''))
       case 'describe':
         return this.#describe()
       default:
         throw new Error(`no command ${verb}`)
     }
+  }
+
+  #deleteTopic(name: string, id: string): void {
+    const host = this.#host
+    host.perform(host.shard.topicsDeleted(host.nowMs, new Map([[name, id]])))
+    host.perform(host.shard.deleteObsoleteOffsets(host.nowMs, Infinity))
   }
 
   #client(name: string): Client {

@@ -61,3 +61,29 @@ test('the store equals a list of its records, of which the last committed one co
     { numRuns: 300 },
   )
 })
+
+test('the offsets of a deleted topic are taken in steps, also if a transaction commits between', () => {
+  const store = new OffsetStore()
+  const write = (group: string, topic: string, partition: number, topicId: string, producer = -1) =>
+    store.apply({ group, topic, partition }, { ...VALUE, offset: 1, topicId }, 0, producer)
+  const take = (count: number, groupIds?: string[]): string[] =>
+    store.obsolete.take(count, groupIds).map((key) => {
+      store.apply(key, null, 0, NO_PRODUCER)
+      return `${key.group} ${key.topic}-${key.partition}`
+    })
+  for (const group of ['a', 'b']) {
+    for (const [partition, id] of ['old', ZERO_UUID, 'new'].entries())
+      write(group, 't', partition, id)
+    write(group, 'u', 0, ZERO_UUID)
+  }
+  write('a', 't', 3, 'old', 7)
+  store.markObsolete(new Map([['t', 'old']]))
+
+  assert.deepEqual(take(1), ['a t-0'])
+  store.endTransaction(7, true)
+  assert.deepEqual(take(Infinity, ['b']), ['b t-0', 'b t-1'])
+  assert.deepEqual([store.obsolete.has('a'), store.obsolete.has('b')], [true, false])
+  assert.deepEqual(new Set(take(10)), new Set(['a t-1', 'a t-3']))
+  assert.ok(store.obsolete.isEmpty)
+  assert.equal(store.committed.size, 4)
+})

@@ -1,6 +1,7 @@
 import { ZERO_UUID } from '@samsa/protocol'
 import type { OffsetCommitKey, OffsetCommitValue } from '@samsa/protocol'
 import { SmallMap } from '../small-map.ts'
+import { ObsoleteOffsets } from './obsolete-offsets.ts'
 import { PartitionOffsets } from './partition-offsets.ts'
 import type { CommittedOffset } from './partition-offsets.ts'
 import { PendingOffsets } from './pending-offsets.ts'
@@ -65,6 +66,7 @@ class OffsetTable {
  */
 export class OffsetStore {
   readonly committed = new OffsetTable()
+  readonly obsolete = new ObsoleteOffsets()
   readonly #pending = new Map<number, OffsetTable>()
   readonly #openTransactions = new PendingOffsets()
 
@@ -140,20 +142,29 @@ export class OffsetStore {
     return keys
   }
 
-  /**
-   * Every partition of a deleted topic that some group has an offset of, unless it is of a newer
-   * topic with the same name.
-   */
-  keysOfTopic(topic: string, topicId: string): OffsetCommitKey[] {
-    const keys: OffsetCommitKey[] = []
+  /** Adds the offsets of deleted topics, given by name and former id, to `obsolete`. */
+  markObsolete(topics: ReadonlyMap<string, string>): void {
     for (const table of [this.committed, ...this.#pending.values()]) {
       for (const group of table.groupIds()) {
-        for (const [partition, committed] of table.ofGroup(group)?.get(topic)?.entries() ?? []) {
-          if (committed.topicId === ZERO_UUID || committed.topicId === topicId)
-            keys.push({ group, topic, partition })
+        for (const [topic, offsets] of table.ofGroup(group) ?? []) {
+          const topicId = topics.get(topic)
+          if (topicId !== undefined)
+            this.obsolete.add(group, keysOfTopic(group, topic, topicId, offsets))
         }
       }
     }
-    return keys
+  }
+}
+
+/** Omits the offsets of a newer topic with the same name. */
+function* keysOfTopic(
+  group: string,
+  topic: string,
+  topicId: string,
+  offsets: Pick<PartitionOffsets, 'keys' | 'topicIdOf'>,
+): Generator<OffsetCommitKey> {
+  for (const partition of offsets.keys()) {
+    const id = offsets.topicIdOf(partition)
+    if (id === ZERO_UUID || id === topicId) yield { group, topic, partition }
   }
 }

@@ -52,6 +52,11 @@ export class PartitionOffsets {
     return this.#rows.keys()
   }
 
+  /** The topic id in the offset of a partition. */
+  topicIdOf(partition: number): string {
+    return this.#otherTopicIds?.get(partition) ?? this.#topicId
+  }
+
   entries(): [number, CommittedOffset][] {
     const rows = this.#rows
     const entries: [number, CommittedOffset][] = []
@@ -108,7 +113,7 @@ export class PartitionOffsets {
       commitTimestampMs: rows.value(COMMIT_TIMESTAMP),
       expireTimestampMs:
         rows.valueCount > EXPIRE_TIMESTAMP ? rows.value(EXPIRE_TIMESTAMP) : undefined,
-      topicId: this.#otherTopicIds?.get(partition) ?? this.#topicId,
+      topicId: this.topicIdOf(partition),
     }
   }
 }

@@ -38,6 +38,8 @@ export const OFFSETS_TOPIC = '__consumer_offsets'
 /** The longest time for which the JoinGroup of a new member waits. Kafka has no key for it. */
 const NEW_MEMBER_JOIN_TIMEOUT_MS = 300_000
 const MS_PER_MINUTE = 60_000
+/** So many offsets of deleted topics get their tombstones in about a millisecond. */
+const OFFSETS_A_STEP = 500
 
 export interface GroupCoordinatorOptions {
   readonly clock: Clock
@@ -62,8 +64,6 @@ export class GroupCoordinator {
   readonly #options: GroupCoordinatorOptions
   readonly #topic: CoordinatorTopic
   readonly #shards: HostedShards<GroupRecord, ShareStateRequest, GroupShard>
-  /** By partition: the deletions of topics that its shard has not seen yet. */
-  readonly #dueDeletions = new Map<number, ShardCall[]>()
   onRebalance: ((rebalance: Rebalance) => void) | undefined
   readonly counters = newGroupCounters()
   readonly loadTimes: LoadTimes
@@ -91,7 +91,11 @@ export class GroupCoordinator {
    */
   ask(groupId: string, shardCall: ShardCall): number {
     const partition = this.partitionOf(groupId)
-    this.#applyDeletions(partition)
+    // A new topic with the same name must not inherit the offsets of a deleted one.
+    if (this.#shards.get(partition)?.shard.offsets.obsolete.has(groupId) === true)
+      this.#shards.ask(partition, (shard, nowMs) =>
+        shard.deleteObsoleteOffsets(nowMs, Infinity, [groupId]),
+      )
     return this.#shards.ask(partition, shardCall)
   }
 
@@ -131,38 +135,16 @@ export class GroupCoordinator {
     if (delta === undefined || this.#shards.isStopped) return
     this.#notifyOfTopics(delta)
     if (delta.deletedTopics.size === 0) return
+    const topics = new Map(Array.from(delta.deletedTopics, ([id, name]) => [name, id]))
+    this.#shards.tellAll((shard, nowMs) => shard.topicsDeleted(nowMs, topics))
     const { clock, turn, turns } = this.#options
-    inTurns({ turn, turns, world: { clock } }, this.#deleteOffsets(delta), () => {})
+    inTurns({ turn, turns, world: { clock } }, this.#deleteObsoleteOffsets(), () => {})
   }
 
-  /**
-   * All deletions are due from the first step on. A topic can have millions of offsets, so each
-   * step is one topic in one shard.
-   */
-  *#deleteOffsets({ deletedTopics }: MetadataDelta): Generator<void, void> {
-    const due = this.#dueDeletions
-    const deletions = Array.from(
-      deletedTopics,
-      ([id, name]): ShardCall =>
-        (shard, nowMs) =>
-          shard.topicsDeleted(nowMs, new Map([[name, id]])),
-    )
-    const partitions = Array.from(this.#shards.values(), ({ partition }) => partition.index)
-    for (const partition of partitions)
-      due.set(partition, (due.get(partition) ?? []).concat(deletions))
-    for (const partition of partitions) {
-      for (let deletion; (deletion = due.get(partition)?.pop()) !== undefined;)
-        yield void this.#shards.ask(partition, deletion)
-      due.delete(partition)
-    }
-  }
-
-  /** Also runs before a request: a new topic with the same name must not inherit the offsets. */
-  #applyDeletions(partition: number): void {
-    const deletions = this.#dueDeletions.get(partition)
-    if (deletions === undefined) return
-    this.#dueDeletions.delete(partition)
-    for (const deletion of deletions) this.#shards.ask(partition, deletion)
+  *#deleteObsoleteOffsets(): Generator<void, void> {
+    const step: ShardCall = (shard, nowMs) => shard.deleteObsoleteOffsets(nowMs, OFFSETS_A_STEP)
+    for (const hosted of [...this.#shards.values()])
+      while (!hosted.shard.offsets.obsolete.isEmpty && hosted.ask(step) === 0) yield
   }
 
   #notifyOfTopics({ changedTopics, deletedTopics }: MetadataDelta): void {

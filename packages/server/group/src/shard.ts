@@ -328,7 +328,13 @@ export class GroupShard {
     return this.#decide(nowMs, ({ decision }) =>
       decision.reply(
         to,
-        fetchOffsets(this.#offsets, this.#groups.get(request.groupId), request, requireStable),
+        fetchOffsets(
+          this.#offsets,
+          this.#topics,
+          this.#groups.get(request.groupId),
+          request,
+          requireStable,
+        ),
         (errorCode) => ({
           groupId: request.groupId,
           errorCode,

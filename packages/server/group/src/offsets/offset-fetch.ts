@@ -1,6 +1,7 @@
 import { errors, ZERO_UUID } from '@samsa/protocol'
 import type { Input, OffsetFetchRequest, OffsetFetchResponse } from '@samsa/protocol'
 import type { Group } from '../group.ts'
+import type { GroupTopics } from '../metadata/group-topics.ts'
 import type { OffsetStore } from './offset-store.ts'
 import type { CommittedOffset } from './partition-offsets.ts'
 
@@ -12,10 +13,12 @@ type FetchedPartition = NonNullable<
 
 /**
  * A group's committed offsets for the requested partitions, or for all if `topics` is null. An
- * unknown group has none.
+ * unknown group has none. Offsets of an earlier topic with the same name are left out: they remain
+ * if the shard was not loaded when that topic was deleted.
  */
 export function fetchOffsets(
   store: OffsetStore,
+  existing: GroupTopics,
   group: Group | undefined,
   request: OffsetFetchGroup,
   requireStable: boolean,
@@ -39,16 +42,22 @@ export function fetchOffsets(
     const { offset, leaderEpoch, metadata } = committed
     return { partitionIndex, committedOffset: offset, committedLeaderEpoch: leaderEpoch, metadata }
   }
+  const idOf = (name: string): string => existing.topic(name)?.id ?? ZERO_UUID
   if (request.topics === null) {
-    const topics = Array.from(found ?? [], ([name, partitions]) => ({
-      name,
-      topicId: ZERO_UUID,
-      partitions: partitions.entries().map(([index, committed]) => respond(name, index, committed)),
-    }))
-    return { groupId, topics }
+    const topics = Array.from(found ?? [], ([name, partitions]) => {
+      const id = idOf(name)
+      const own = partitions.entries().filter(([, { topicId }]) => !isOfAnother(topicId, id))
+      return {
+        name,
+        topicId: ZERO_UUID,
+        partitions: own.map(([index, committed]) => respond(name, index, committed)),
+      }
+    })
+    return { groupId, topics: topics.filter(({ partitions }) => partitions.length > 0) }
   }
   const topics = request.topics.map(({ name, topicId, partitionIndexes }) => {
     const partitions = found?.get(name)
+    const id = topicId === ZERO_UUID ? idOf(name) : topicId
     return {
       name,
       topicId,
@@ -57,9 +66,7 @@ export function fetchOffsets(
         return respond(
           name,
           index,
-          committed !== undefined && isOfAnother(committed.topicId, topicId)
-            ? undefined
-            : committed,
+          committed !== undefined && isOfAnother(committed.topicId, id) ? undefined : committed,
         )
       }),
     }

@@ -227,6 +227,22 @@ describe('the SQL server', { concurrency: true }, () => {
     assert.match(JSON.stringify(await query.next()), /deleted and created again/)
   })
 
+  test('a push query and PRINT read added partitions, and a query with state fails', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'grown' })
+    await sql.run(stream('grown'))
+    const printed = sql.send('/query', { ksql: "PRINT 'grown' FROM BEGINNING LIMIT 2;" })
+    using rows = await sql.open('SELECT n FROM grown EMIT CHANGES;')
+    using counts = await sql.open('SELECT n, COUNT(*) FROM grown GROUP BY n EMIT CHANGES;')
+    await sql.run("INSERT INTO grown VALUES ('a', 1);")
+    assert.deepEqual([await rows.next(), await counts.next()], [[1], [1, 1]])
+    await using client = kafka.client()
+    await client.admin().createPartitions({ grown: { total: 9 } })
+    await kafka.produce('grown', [{ partition: 8, value: '{"n":2}' }])
+    assert.deepEqual(await rows.next(), [2])
+    assert.match(JSON.stringify(await counts.next()), /grown has got more partitions/)
+    assert.match((await printed).text, /"n":2}, partition: 8/)
+  })
+
   test('a table without a query is read from its topic in passes, as committed', async () => {
     await using sql = await startServer(kafka, { 'service.id': 'scan', 'max.scan.bytes': '4000' })
     await sql.run(stream('scan', 'k STRING PRIMARY KEY, n INT').replace('STREAM', 'TABLE'))

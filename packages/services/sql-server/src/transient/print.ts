@@ -8,7 +8,7 @@ import type { BoundedRecord, SchemaId } from '@samsa/protocol'
 import { compileDisplayDecoder } from '@samsa/schema'
 import { schemaDeserializer, WITHOUT_KEYS } from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'
-import { unlessThrown } from '@samsa/stdx'
+import { pushAll, unlessThrown } from '@samsa/stdx'
 import { SqlError } from '@samsa/streaming-sql'
 import type { StatementOf } from '@samsa/streaming-sql'
 import { parseJson, printJson } from '@samsa/values'
@@ -71,12 +71,13 @@ async function requireTopic({ admin }: Clients, { topic, at }: StatementOf<'prin
 async function* print(
   printer: Printer,
   reader: TopicReader,
-  cursors: readonly Cursor[],
+  cursors: Cursor[],
   turns: Turns,
-  { interval = 1, limit = Infinity }: StatementOf<'print'>,
+  { topic, interval = 1, limit = Infinity }: StatementOf<'print'>,
 ): AsyncGenerator<string[]> {
   const lines: string[] = []
   for (let [seen, printed] = [0, 0]; printed < limit; yield lines.splice(0)) {
+    pushAll(cursors, await reader.openAdded(topic, cursors))
     await reader.fetch(cursors)
     for (const cursor of cursors) {
       for (let record; printed < limit && (record = cursor.take()) !== undefined;) {

@@ -1,10 +1,11 @@
 // A push query runs its topology in this process, on records that it fetches itself. It has no group
 // and no internal topics, so it starts at once and leaves nothing behind (ADR 0072).
 import { rejectWith } from '@samsa/http'
-import { formatBytes } from '@samsa/stdx'
+import { formatBytes, pushAll } from '@samsa/stdx'
 import {
   buildTopology,
   LimitError,
+  listSteps,
   PLAN_VERSION,
   QuerySupervisor,
   sizeInMemory,
@@ -64,6 +65,7 @@ class PushQuery {
   readonly #query: OpenQuery
   readonly #planned: PlannedQuery
   readonly #plan: QueryPlan
+  readonly #hasState: boolean
   readonly #reader: TopicReader
   readonly #supervisor: QuerySupervisor
   readonly #diagnostics = new Diagnostics()
@@ -80,6 +82,9 @@ class PushQuery {
     this.#planned = planned
     this.#supervisor = new QuerySupervisor(session.context.settings.memoryMaxBytes)
     this.#plan = { version: PLAN_VERSION, step: planned.step }
+    this.#hasState =
+      planned.sources.some(({ kind }) => kind === 'TABLE') ||
+      listSteps(planned.step).some(({ kind }) => kind === 'join' || kind === 'aggregate')
     // A fetch that waits would hold up the user's other requests on a shared connection.
     const cluster = connect(session.user.clients.identity.connection)
     query.signal.addEventListener('abort', () => void cluster.close())
@@ -105,6 +110,12 @@ class PushQuery {
   }
 
   async *run(limit: number): AsyncGenerator<Entry[]> {
+    while (this.#diagnostics.counts.produced < limit) yield* this.#runUntilGrowth(limit)
+    yield [{ finalMessage: 'Limit Reached' }]
+  }
+
+  /** A runner has fixed partitions, so this also ends when a source has got more. */
+  async *#runUntilGrowth(limit: number): AsyncGenerator<Entry[]> {
     const { clock } = this.#session.context.world
     const { counts } = this.#diagnostics
     using runner = this.#createRunner(limit)
@@ -134,10 +145,27 @@ class PushQuery {
       this.#query.hold(-this.#resultBytes)
       this.#resultBytes = 0
       if (!mustFetch || counts.produced >= limit) continue
+      if (await this.#openAdded(empty.length === feeds.length && !runner.isHeld)) return
       if (runner.isHeld || ends.isDue) await ends.check(this.#query.signal)
       else await this.#reader.fetch(empty)
     }
-    yield [{ finalMessage: 'Limit Reached' }]
+  }
+
+  /** Resolves to whether it has opened new partitions. They wait until no record is in the runner. */
+  async #openAdded(isRunnerEmpty: boolean): Promise<boolean> {
+    if (!isRunnerEmpty && !this.#hasState) return false
+    for (const [topic, cursors] of this.#cursors) {
+      const added = await this.#reader.openAdded(topic, cursors)
+      if (added.length === 0) continue
+      if (this.#hasState)
+        rejectWith(
+          409,
+          `The topic ${topic} has got more partitions, so keys may have moved away from their state. Run the query again`,
+        )
+      pushAll(cursors, added)
+      return true
+    }
+    return false
   }
 
   /** Returns whether records may be left. */

@@ -145,6 +145,17 @@ export class TopicReader implements Disposable {
     })
   }
 
+  /**
+   * Cursors for the partitions that a topic has got since `open` returned `cursors`. They are found
+   * within `metadataMaxAgeMs`, and other calls send no request.
+   */
+  async openAdded(topic: string, cursors: readonly Cursor[]): Promise<Cursor[]> {
+    const known = this.#cluster.known(topic)
+    if (known === undefined || known.topicId !== cursors[0]?.topicId) return []
+    if (known.partitions.length <= cursors.length) return []
+    return (await this.open(topic)).slice(cursors.length)
+  }
+
   /** Updates `knownEnd` of cursors of one topic. */
   async findEnds(
     topic: string,

@@ -69,7 +69,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
       faults: [
         {
           file: 'folder-store.ts',
-          code: '`${path}.${random.below(2 ** 31)}${PARTIAL}`',
+          code: '`${path}.${this.#world.random.below(2 ** 31)}${PARTIAL}`',
           broken: 'path',
         },
       ],

@@ -1,5 +1,5 @@
 import { ObjectStoreError } from '@samsa/ports'
-import type { File, FileRange } from '@samsa/ports'
+import type { ByteRange, File, FileRange } from '@samsa/ports'
 
 /** Copying a piece to the page cache or a socket takes well under a millisecond. */
 const PIECE_BYTES = 512 * 1024
@@ -22,29 +22,38 @@ export async function* readPieces(content: Uint8Array | FileRange): AsyncGenerat
   for (let at = 0; at < content.byteLength; at += PIECE_BYTES) {
     const length = Math.min(PIECE_BYTES, content.byteLength - at)
     yield 'file' in content
-      ? await readRange(content.file, content.position + at, length)
+      ? await readRange(content.file.path, readerOf(content.file), {
+          position: content.position + at,
+          length,
+        })
       : content.subarray(at, at + length)
   }
 }
 
-/** Reads in the background. Throws if the file ends before the range does. */
+/** Fills `bytes` from a position of a file, or a part of them. Resolves to how many. */
+type Read = (bytes: Uint8Array, position: number) => Promise<number>
+
+function readerOf(file: File): Read {
+  return (bytes, position) =>
+    new Promise((resolve, reject) => {
+      file.readCold(bytes, 0, bytes.length, position, (error, count) =>
+        error === undefined ? resolve(count) : reject(error),
+      )
+    })
+}
+
+/** Throws if the file ends before the range does. */
 export async function readRange(
-  file: File,
-  position: number,
-  length: number,
+  path: string,
+  read: Read,
+  { position, length }: ByteRange,
   spare?: Uint8Array,
 ): Promise<Uint8Array> {
   const bytes = memoryFor(length, spare)
   for (let at = 0; at < length;) {
-    const count = await new Promise<number>((resolve, reject) => {
-      file.readCold(bytes, at, length - at, position + at, (error, read) =>
-        error === undefined ? resolve(read) : reject(error),
-      )
-    })
+    const count = await read(bytes.subarray(at), position + at)
     if (count === 0)
-      throw new Error(
-        `${file.path} ends at byte ${position + at}, before byte ${position + length}`,
-      )
+      throw new Error(`${path} ends at byte ${position + at}, before byte ${position + length}`)
     at += count
   }
   return bytes

@@ -6,6 +6,7 @@ import { after, test } from 'node:test'
 
 import { createNodeWorld } from '@samsa/node-runtime'
 import { DiskError } from '@samsa/ports'
+import type { ObjectStore } from '@samsa/ports'
 import { FolderStore } from './folder-store.ts'
 
 import { openObjectStore, parseStoreUrl } from './open.ts'
@@ -15,7 +16,15 @@ const folder = mkdtempSync(`${tmpdir()}/object-store-`)
 after(() => rmSync(folder, { recursive: true }))
 
 test('a folder store puts, gets, lists and deletes objects', async () => {
-  const store = await openObjectStore(`file:${folder}/one`, world)
+  await useEachCall(await openObjectStore(`file:${folder}/one`, world))
+})
+
+test('it does the same in threads of its own', async () => {
+  const openThreads = () => world.openDiskThreads?.((callbacks) => callbacks())
+  await useEachCall(await openObjectStore(`file:${folder}/threads`, world, {}, openThreads))
+})
+
+async function useEachCall(store: ObjectStore): Promise<void> {
   const bytes = randomBytes(1_300_000)
   assert.deepEqual(await store.list(''), [])
   await store.put('a/b/c', bytes)
@@ -36,7 +45,8 @@ test('a folder store puts, gets, lists and deletes objects', async () => {
   assert.equal(await store.get('a/b/c'), undefined)
   assert.deepEqual(await store.list('a/'), [])
   await assert.rejects(store.get('../two/x'), /not a valid key/)
-})
+  store.close()
+}
 
 test('a range of a file is put whole or not at all', async () => {
   const store = await openObjectStore(`file://${folder}/two`, world)

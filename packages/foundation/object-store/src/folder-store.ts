@@ -1,18 +1,20 @@
 import { sleep } from '@samsa/ports'
 import type {
   ByteRange,
-  Completion,
+  DiskThreads,
   FileRange,
   ListedObject,
   ObjectStore,
   World,
 } from '@samsa/ports'
-import { compareText } from '@samsa/stdx'
+import { compareText, present } from '@samsa/stdx'
 
 import { checkKey, readPieces, readRange, storeError } from './content.ts'
+import { FolderCalls } from './folder-calls.ts'
 
 const PARTIAL = '.partial'
-const TRANSIENT = ['ENOSPC', 'EDQUOT', 'EIO', 'EMFILE', 'ENFILE', 'ESTALE']
+const MISSING = ['ENOENT', 'ENOTDIR']
+const TRANSIENT = ['ENOSPC', 'EDQUOT', 'EIO', 'EMFILE', 'ENFILE', 'ESTALE', 'EAGAIN']
 
 export type FolderWorld = Pick<World, 'disk' | 'clock' | 'random'>
 
@@ -21,54 +23,50 @@ export class FolderStore implements ObjectStore {
   readonly url: string
   readonly #root: string
   readonly #world: FolderWorld
+  readonly #calls: FolderCalls
   /** The folders above the root in which a `put` has created a name that is not durable yet. */
   readonly #changedAbove = new Set<string>()
 
-  constructor(root: string, world: FolderWorld) {
+  /** With `threads`, which it closes, a file system that hangs holds up nothing else. */
+  constructor(root: string, world: FolderWorld, threads?: DiskThreads) {
     this.#root = root.replace(/(?<=.)\/+$/, '')
     this.#world = world
+    this.#calls = new FolderCalls(world.disk, threads)
     this.url = `file:${this.#root}`
   }
 
-  put(key: string, content: Uint8Array | FileRange): Promise<void> {
-    return this.#publish(key, content, (partial, path) => this.#world.disk.rename(partial, path))
+  async put(key: string, content: Uint8Array | FileRange): Promise<void> {
+    await this.#publish(key, content, 'rename')
   }
 
   /** Like `put`, but returns false if the object exists. The file system must have hard links. */
   create(key: string, content: Uint8Array): Promise<boolean> {
-    const { disk } = this.#world
-    return this.#publish(key, content, (partial, path) => {
-      if (disk.link === undefined) throw new Error('the disk has no hard links')
-      try {
-        disk.link(partial, path)
-        return true
-      } catch (error) {
-        if (hasCode(error, ['EEXIST'])) return false
-        throw error
-      }
-    })
+    return this.#publish(key, content, 'link')
   }
 
   get(key: string, range?: ByteRange, spare?: Uint8Array): Promise<Uint8Array | undefined> {
+    const calls = this.#calls
     return this.#attempt('read', key, async (path) => {
-      const file = unlessMissing(() => this.#world.disk.open(path, { readOnly: true }))
-      if (file === undefined) return undefined
+      const found = await unless(
+        MISSING,
+        calls.make({ do: 'open', path, options: { readOnly: true } }),
+      )
+      if (found?.opened === undefined) return undefined
+      const { file, sizeBytes } = found.opened
+      const read = async (bytes: Uint8Array, position: number): Promise<number> =>
+        (await calls.make({ do: 'read', path, file, bytes, position })).bytesRead ?? 0
       try {
-        const { position, length } = range ?? { position: 0, length: Infinity }
-        return await readRange(
-          file,
-          position,
-          Math.max(0, Math.min(length, file.size() - position)),
-          spare,
-        )
+        const { position, length: wanted } = range ?? { position: 0, length: Infinity }
+        const length = Math.max(0, Math.min(wanted, sizeBytes - position))
+        return await readRange(path, read, { position, length }, spare)
       } finally {
-        file.close()
+        await calls.make({ do: 'close', path, file })
       }
     })
   }
 
   async list(prefix: string): Promise<ListedObject[]> {
-    const { disk } = this.#world
+    const calls = this.#calls
     const start = prefix.slice(0, prefix.lastIndexOf('/') + 1)
     if (start !== '') checkKey(start.slice(0, -1))
     const found: ListedObject[] = []
@@ -76,11 +74,11 @@ export class FolderStore implements ObjectStore {
     let seen = 0
     try {
       for (const folder of folders) {
-        for (const name of unlessMissing(() => disk.list(`${this.#root}/${folder}`.slice(0, -1))) ??
-          []) {
+        const path = `${this.#root}/${folder}`.slice(0, -1)
+        for (const name of (await unless(MISSING, calls.make({ do: 'list', path })))?.names ?? []) {
           const key = folder + name
           if (!key.startsWith(prefix) || name.endsWith(PARTIAL)) continue
-          const stat = disk.stat(`${this.#root}/${key}`)
+          const { stat } = await calls.make({ do: 'stat', path: `${path}/${name}` })
           if (stat?.isDirectory === true) folders.push(`${key}/`)
           else if (stat !== undefined) found.push({ key, sizeBytes: stat.sizeBytes })
           if (++seen % 128 === 0) await this.#nextTurn()
@@ -93,50 +91,62 @@ export class FolderStore implements ObjectStore {
   }
 
   delete(key: string): Promise<void> {
-    return this.#attempt('delete', key, async (path) =>
-      unlessMissing(() => this.#world.disk.remove(path)),
-    )
+    return this.#attempt('delete', key, (path) => this.#remove(path))
   }
 
-  close(): void {}
+  close(): void {
+    this.#calls.close()
+  }
 
-  #publish<Result>(
+  /** Resolves to false if a link has found the object. */
+  #publish(
     key: string,
     content: Uint8Array | FileRange,
-    move: (partial: string, path: string) => Result,
-  ): Promise<Result> {
-    const { disk, random } = this.#world
+    move: 'rename' | 'link',
+  ): Promise<boolean> {
+    const calls = this.#calls
     return this.#attempt('write', key, async (path) => {
-      for (let folder = this.#root; disk.stat(folder) === undefined; folder = parentOf(folder))
+      for (let folder = this.#root; await this.#isMissing(folder); folder = parentOf(folder))
         this.#changedAbove.add(parentOf(folder))
-      disk.makeDirectory(parentOf(path))
-      const partial = `${path}.${random.below(2 ** 31)}${PARTIAL}`
-      let result: Result
+      await calls.make({ do: 'makeDirectory', path: parentOf(path), mode: undefined })
+      const partial = `${path}.${this.#world.random.below(2 ** 31)}${PARTIAL}`
+      let moved
       try {
         await this.#write(partial, content)
-        result = move(partial, path)
+        const taken = move === 'link' ? ['EEXIST'] : []
+        moved = await unless(taken, calls.make({ do: move, path: partial, to: path }))
       } finally {
-        if (disk.stat(partial) !== undefined) disk.remove(partial)
+        if (!(await this.#isMissing(partial))) await this.#remove(partial)
       }
       await this.#syncParentFolders(key)
-      return result
+      return moved !== undefined
     })
   }
 
   async #write(path: string, content: Uint8Array | FileRange): Promise<void> {
-    const file = this.#world.disk.open(path, { create: true })
+    const calls = this.#calls
+    const { opened } = await calls.make({ do: 'open', path, options: { create: true } })
+    const { file } = present(opened, 'the new file')
     try {
       let position = 0
-      for await (const piece of readPieces(content)) {
+      for await (const bytes of readPieces(content)) {
         // The pieces of a file come in turns of their own.
         if (position > 0 && !('file' in content)) await this.#nextTurn()
-        file.write([piece], position)
-        position += piece.length
+        await calls.make({ do: 'write', path, file, bytes, position })
+        position += bytes.length
       }
-      await completed((done) => file.sync(done))
+      await calls.make({ do: 'sync', path, file })
     } finally {
-      file.close()
+      await calls.make({ do: 'close', path, file })
     }
+  }
+
+  async #isMissing(path: string): Promise<boolean> {
+    return (await this.#calls.make({ do: 'stat', path })).stat === undefined
+  }
+
+  async #remove(path: string): Promise<void> {
+    await unless(MISSING, this.#calls.make({ do: 'remove', path }))
   }
 
   /**
@@ -147,7 +157,7 @@ export class FolderStore implements ObjectStore {
     const names = key.split('/')
     const below = names.map((_, depth) => [this.#root, ...names.slice(0, depth)].join('/'))
     for (const folder of [...below.reverse(), ...this.#changedAbove]) {
-      await completed((done) => this.#world.disk.syncDirectoryLater(folder, done))
+      await this.#calls.make({ do: 'syncDirectory', path: folder })
       this.#changedAbove.delete(folder)
     }
   }
@@ -175,17 +185,15 @@ function parentOf(path: string): string {
   return slash < 0 ? '.' : path.slice(0, Math.max(1, slash))
 }
 
-function completed(start: (done: Completion) => void): Promise<void> {
-  return new Promise((resolve, reject) =>
-    start((error) => (error === undefined ? resolve() : reject(error))),
-  )
-}
-
-function unlessMissing<Result>(call: () => Result): Result | undefined {
+/** Resolves to undefined if the call fails with one of these codes. */
+async function unless<Result>(
+  codes: readonly string[],
+  call: Promise<Result>,
+): Promise<Result | undefined> {
   try {
-    return call()
+    return await call
   } catch (error) {
-    if (hasCode(error, ['ENOENT', 'ENOTDIR'])) return undefined
+    if (hasCode(error, codes)) return undefined
     throw error
   }
 }

@@ -1,5 +1,5 @@
 import { ObjectStoreError } from '@samsa/ports'
-import type { ObjectStore } from '@samsa/ports'
+import type { DiskThreads, ObjectStore } from '@samsa/ports'
 
 import { localPath } from '@samsa/stdx'
 import { FolderStore } from './folder-store.ts'
@@ -28,15 +28,16 @@ export function parseStoreUrl(url: string): StoreLocation {
 
 /**
  * Does not contact the store yet. Rejects with an ObjectStoreError if the URL is not one that
- * `parseStoreUrl` reads.
+ * `parseStoreUrl` reads. A folder makes its calls in the threads of `openThreads`.
  */
 export async function openObjectStore(
   url: string,
   world: FolderWorld,
   options: S3Options = {},
+  openThreads?: () => DiskThreads | undefined,
 ): Promise<ObjectStore> {
   const location = parseStoreUrl(url)
-  if (location.kind === 'folder') return new FolderStore(location.path, world)
+  if (location.kind === 'folder') return new FolderStore(location.path, world, openThreads?.())
   const { S3Store } = await import('./s3-store.ts')
   return new S3Store(location.bucket, location.prefix, options, world.clock)
 }

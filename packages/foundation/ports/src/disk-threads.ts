@@ -1,5 +1,5 @@
 import { DiskError } from './disk.ts'
-import type { Completion, Disk, File } from './disk.ts'
+import type { Completion, Disk, File, FileStat, OpenOptions } from './disk.ts'
 
 /** A call on a file. Without `file` it opens the path, which must exist, for this call. */
 interface OnFile {
@@ -20,11 +20,11 @@ export type DiskCall =
       readonly mode: number | undefined
     }
   | { readonly do: 'makeDirectory'; readonly path: string; readonly mode: number | undefined }
+  | { readonly do: 'open'; readonly path: string; readonly options: OpenOptions }
   | { readonly do: 'rename'; readonly path: string; readonly to: string }
-  | {
-      readonly do: 'create' | 'remove' | 'removeTree' | 'syncDirectory' | 'space'
-      readonly path: string
-    }
+  | { readonly do: 'link'; readonly path: string; readonly to: string }
+  | { readonly do: 'create' | 'remove' | 'removeTree' | 'syncDirectory'; readonly path: string }
+  | { readonly do: 'space' | 'stat' | 'list'; readonly path: string }
 
 export interface CallsOutcome {
   /** How many calls have succeeded. None is made after one has failed. */
@@ -34,6 +34,12 @@ export interface CallsOutcome {
   readonly bytesRead?: number
   /** Of the last `space`. */
   readonly space?: ReturnType<Disk['space']>
+  /** Of the last `open`. */
+  readonly opened?: { readonly file: File; readonly sizeBytes: number }
+  /** Of the last `stat`. */
+  readonly stat?: FileStat | undefined
+  /** Of the last `list`. */
+  readonly names?: readonly string[]
 }
 
 /**
@@ -57,8 +63,8 @@ export interface DiskThreads {
   copy(chunks: readonly Uint8Array[]): Uint8Array
   /** Makes the calls one after another. The next ones may be given when `done` has been called. */
   inOrder(calls: readonly DiskCall[], done: (outcome: CallsOutcome) => void): void
-  /** Makes a flush or a read beside all other calls. `done` gets the number of bytes read. */
-  aside(call: DiskCall, done: Completion<number>): void
+  /** Makes a call beside all others, such as a flush or a read. */
+  aside(call: DiskCall, done: (outcome: CallsOutcome) => void): void
   /** Ends the threads. No call may be under way. */
   close(): void
 }
@@ -102,10 +108,41 @@ export function makeCall(disk: Disk, call: DiskCall): Partial<CallsOutcome> | vo
       return disk.makeDirectory(path, call.mode)
     case 'rename':
       return disk.rename(path, call.to)
+    case 'link':
+      if (disk.link === undefined) throw new DiskError('ENOSYS', path, 'the disk has no hard links')
+      return disk.link(path, call.to)
+    case 'open':
+      return { opened: openWithSize(disk, path, call.options) }
     case 'space':
       return { space: disk.space(path) }
+    case 'stat':
+      return { stat: disk.stat(path) }
+    case 'list':
+      return { names: disk.list(path) }
     default:
       return disk[call.do](path)
+  }
+}
+
+/** Starts a read or a flush in the thread pool of the process. `done` gets the bytes read. */
+export function startInPool(disk: Disk, call: DiskCall, done: Completion<number>): void {
+  const flushed: Completion = (error) => done(error, 0)
+  if (call.do === 'read') {
+    const file = call.file ?? disk.open(call.path, { readOnly: true })
+    file.readCold(call.bytes, 0, call.bytes.length, call.position, done)
+    if (call.file === undefined) file.close()
+  } else if (call.do !== 'sync') disk.syncDirectoryLater(call.path, flushed)
+  else if (call.file === undefined) disk.syncFileLater(call.path, flushed)
+  else call.file.sync(flushed)
+}
+
+function openWithSize(disk: Disk, path: string, options: OpenOptions) {
+  const file = disk.open(path, options)
+  try {
+    return { file, sizeBytes: file.size() }
+  } catch (error) {
+    file.close()
+    throw error
   }
 }
 

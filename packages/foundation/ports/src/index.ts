@@ -12,7 +12,7 @@ export type {
 } from './thread-pool.ts'
 export { incomplete, isPassing } from './disk-fault.ts'
 export { syncFileNow } from './disk-sync.ts'
-export { makeCall, makeCalls } from './disk-threads.ts'
+export { makeCall, makeCalls, startInPool } from './disk-threads.ts'
 export type { CallsOutcome, DiskCall, DiskThreads, Together } from './disk-threads.ts'
 export { DiskError } from './disk.ts'
 export type { Completion, Disk, File, FileStat, Lock, OpenOptions } from './disk.ts'

@@ -1,12 +1,13 @@
 import { Worker } from 'node:worker_threads'
 
 import { DiskError } from '@samsa/ports'
-import type { CallsOutcome, DiskCall } from '@samsa/ports'
+import type { CallsOutcome, DiskCall, File } from '@samsa/ports'
 
 import { lacksDescriptors, releaseSpareDescriptor } from '../descriptors.ts'
 import { performance, setImmediate } from '../real-timers.ts'
 import { messageOf } from './disk-error.ts'
 import type { DiskWatch, WatchedThread } from './disk-watch.ts'
+import { NodeFile } from './file.ts'
 import {
   BY_MESSAGE,
   createSharedWrites,
@@ -25,7 +26,9 @@ export interface SentCall {
   readonly file?: number | undefined
 }
 
-export interface SentOutcome extends Omit<CallsOutcome, 'error'> {
+export interface SentOutcome extends Omit<CallsOutcome, 'error' | 'opened'> {
+  /** A message has only the public fields of a file. */
+  readonly opened?: { readonly file: Pick<File, 'path' | 'descriptor'>; readonly sizeBytes: number }
   readonly failure: Pick<DiskError, 'code' | 'path' | 'message'> | undefined
 }
 
@@ -117,14 +120,16 @@ export class DiskThread implements WatchedThread {
     else this.#worker?.ref()
   }
 
-  #responded({ failure, ...outcome }: SentOutcome): void {
+  #responded({ failure, opened, ...outcome }: SentOutcome): void {
     if (lacksDescriptors(failure)) releaseSpareDescriptor()
     const named = (text: string): string =>
       text.replace(NO_PATH, () => this.#running?.calls[outcome.count]?.path ?? '')
     const error =
       failure && new DiskError(failure.code, named(failure.path), named(failure.message))
     this.#worker?.unref()
-    this.#finish({ ...outcome, error })
+    if (opened?.file.descriptor === undefined) return this.#finish({ ...outcome, error })
+    const file = new NodeFile(opened.file.path, opened.file.descriptor)
+    this.#finish({ ...outcome, error, opened: { ...opened, file } })
   }
 
   #failed(code: string, cause: unknown): void {

@@ -37,7 +37,9 @@ test('threads make calls in order, stop at an error, and read', { skip: IS_WINDO
   assert.deepEqual([count, error?.code, readFileSync(to, 'utf8')], [3, 'ENOENT', 'abcde'])
   const bytes = Buffer.alloc(8, '.')
   const bytesRead = await new Promise((resolve) =>
-    threads.aside({ do: 'read', path, file, bytes, position: 1 }, (_, read) => resolve(read)),
+    threads.aside({ do: 'read', path, file, bytes, position: 1 }, ({ bytesRead }) =>
+      resolve(bytesRead),
+    ),
   )
   assert.deepEqual([bytesRead, bytes.toString()], [4, 'bcde....'])
   assert.equal((await inOrder({ do: 'close', path, file })).count, 1)

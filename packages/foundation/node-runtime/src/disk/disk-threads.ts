@@ -1,4 +1,4 @@
-import type { CallsOutcome, Completion, DiskCall, DiskThreads, Together } from '@samsa/ports'
+import type { CallsOutcome, DiskCall, DiskThreads, Together } from '@samsa/ports'
 import { unlessThrown } from '@samsa/stdx'
 
 import { copyBytes } from '../pool/shared-queue.ts'
@@ -7,7 +7,7 @@ import { DiskThread } from './disk-thread.ts'
 import { DiskWatch } from './disk-watch.ts'
 import { SharedRing } from './shared-ring.ts'
 
-/** The most threads for the flushes and reads of one directory. */
+/** The most threads for the calls aside of one directory. */
 const MAX_ASIDE = 8
 /** Each takes some megabytes, so another one starts only if calls still wait after this time. */
 const PATIENCE_MS = 10
@@ -15,9 +15,11 @@ const PATIENCE_MS = 10
 const IDLE_MS = 30_000
 const MIN_READ_BYTES = 1024 * 1024
 
+type Done = (outcome: CallsOutcome) => void
+
 interface Helper {
   readonly thread: DiskThread
-  /** It reads into this memory. */
+  /** It reads into this memory, and writes from it. */
   shared?: Uint8Array
   idle?: NodeJS.Timeout
 }
@@ -28,7 +30,7 @@ export class NodeDiskThreads implements DiskThreads {
   readonly #writer = new DiskThread(this.#ring.buffer)
   readonly #first: Helper = { thread: new DiskThread() }
   #helpers = [this.#first]
-  readonly #waiting: (readonly [DiskCall, Completion<number>])[] = []
+  readonly #waiting: (readonly [DiskCall, Done])[] = []
   #patience: NodeJS.Timeout | undefined
   readonly #together: Together
   readonly #watch: DiskWatch
@@ -59,7 +61,7 @@ export class NodeDiskThreads implements DiskThreads {
     this.#writer.run(calls, ended, this.#watch)
   }
 
-  aside(call: DiskCall, done: Completion<number>): void {
+  aside(call: DiskCall, done: Done): void {
     this.#waiting.push([call, done])
     this.#next()
   }
@@ -86,15 +88,18 @@ export class NodeDiskThreads implements DiskThreads {
     }, PATIENCE_MS)
   }
 
-  #run(helper: Helper, call: DiskCall, done: Completion<number>): void {
+  #run(helper: Helper, call: DiskCall, done: Done): void {
     clearTimeout(helper.idle)
-    const sent = call.do === 'read' ? { ...call, bytes: sharedOf(helper, call.bytes.length) } : call
-    helper.thread.run([sent], ({ error, bytesRead = 0 }) => {
+    const sent = 'bytes' in call ? { ...call, bytes: sharedOf(helper, call.bytes.length) } : call
+    if (call.do !== 'read' && 'bytes' in call && 'bytes' in sent)
+      copyBytes(call.bytes, sent.bytes, 0)
+    helper.thread.run([sent], (outcome) => {
+      const { bytesRead = 0 } = outcome
       if (call.do === 'read' && 'bytes' in sent && bytesRead > 0)
         copyBytes(sent.bytes.subarray(0, bytesRead), call.bytes, 0)
       if (helper !== this.#first) helper.idle = setTimeout(() => this.#end(helper), IDLE_MS).unref()
       this.#next()
-      done(error, bytesRead)
+      done(outcome)
     })
   }
 

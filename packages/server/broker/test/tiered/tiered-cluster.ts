@@ -35,16 +35,20 @@ const CONFIG = {
 }
 
 /**
- * `OperatedCluster` with tiered storage in a simulated bucket, and operations on the topic `t`. Its
- * segments have five batches of `append`.
+ * `OperatedCluster` with tiered storage, and operations on the topic `t`. The store is a simulated
+ * bucket, unless `rsm.config.url` is set. The topic's segments have five batches of `append`.
  */
 export class TieredCluster extends OperatedCluster {
   readonly bucket: SimBucket
 
   private constructor(config: Settings, bucket: SimBucket) {
+    const usesBucket = config['rsm.config.url'] === undefined
     super(
       { ...CONFIG, ...config },
-      { tieredStorage: (context) => openTieredStorage(context, bucket.open(context.world)) },
+      {
+        tieredStorage: (context) =>
+          openTieredStorage(context, usesBucket ? bucket.open(context.world) : undefined),
+      },
     )
     this.bucket = bucket
   }

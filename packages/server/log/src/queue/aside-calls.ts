@@ -1,5 +1,5 @@
-import { DiskError, isPassing } from '@samsa/ports'
-import type { Completion, Disk, DiskCall } from '@samsa/ports'
+import { DiskError, isPassing, startInPool } from '@samsa/ports'
+import type { Completion, DiskCall } from '@samsa/ports'
 import type { CallQueueOptions } from './call-queue.ts'
 import type { TimedCall } from './disk-latency.ts'
 
@@ -86,20 +86,9 @@ export class AsideCalls {
 
   #startInThread(call: DiskCall, done: Completion<number>): void {
     const { clock, threads } = this.#options
-    threads?.aside(call, (error, bytesRead) => {
+    threads?.aside(call, ({ error, bytesRead = 0 }) => {
       if (error === undefined || !isPassing(error)) done(error, bytesRead)
       else clock.after(RETRY_MS, () => this.#startInThread(call, done))
     })
   }
-}
-
-function startInPool(disk: Disk, call: DiskCall, done: Completion<number>): void {
-  const flushed: Completion = (error) => done(error, 0)
-  if (call.do === 'read') {
-    const file = call.file ?? disk.open(call.path, { readOnly: true })
-    file.readCold(call.bytes, 0, call.bytes.length, call.position, done)
-    if (call.file === undefined) file.close()
-  } else if (call.do !== 'sync') disk.syncDirectoryLater(call.path, flushed)
-  else if (call.file === undefined) disk.syncFileLater(call.path, flushed)
-  else call.file.sync(flushed)
 }

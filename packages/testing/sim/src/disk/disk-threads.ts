@@ -1,5 +1,5 @@
-import { makeCalls } from '@samsa/ports'
-import type { CallsOutcome, Completion, Disk, DiskCall, DiskThreads, Together } from '@samsa/ports'
+import { makeCalls, startInPool } from '@samsa/ports'
+import type { CallsOutcome, Disk, DiskCall, DiskThreads, Together } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 import type { Prng } from '@samsa/stdx'
 
@@ -55,19 +55,15 @@ export class SimDiskThreads implements DiskThreads {
     makeSome({ count: 0 })
   }
 
-  aside(call: DiskCall, done: Completion<number>): void {
+  aside(call: DiskCall, done: (outcome: CallsOutcome) => void): void {
     const { disk, defer } = this.#options
-    const { path } = call
-    const ended: Completion = (error) => done(error, 0)
-    // These cover only the writes before them.
-    if (call.do === 'sync' && call.file !== undefined) return call.file.sync(ended)
-    if (call.do === 'read' && call.file !== undefined)
-      return call.file.readCold(call.bytes, 0, call.bytes.length, call.position, done)
-    if (call.do === 'sync') return disk.syncFileLater(path, ended)
-    defer({ action: call.do === 'read' ? 'readCold' : 'sync', path, bytes: 0 }, () => {
-      const { error, bytesRead = 0 } = makeCalls(disk, [call])
-      done(error, bytesRead)
-    })
+    // A flush covers only the writes before it.
+    if (call.do === 'sync' || (call.do === 'read' && call.file !== undefined))
+      return startInPool(disk, call, (error, bytesRead) =>
+        done({ count: error === undefined ? 1 : 0, error, bytesRead }),
+      )
+    const action = call.do === 'read' ? 'readCold' : 'sync'
+    defer({ action, path: call.path, bytes: 0 }, () => done(makeCalls(disk, [call])))
   }
 
   close(): void {

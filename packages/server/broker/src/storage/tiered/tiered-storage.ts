@@ -30,10 +30,12 @@ export async function openTieredStorage(
   store?: ObjectStore,
 ): Promise<RunningTieredStorage> {
   const settings = tieredSettings(dependencies.config.static)
+  const { world } = dependencies
+  const openThreads = () => world.openDiskThreads?.((callbacks) => callbacks())
   return new TieredStorage(
     dependencies,
     settings,
-    store ?? (await openObjectStore(settings.url, dependencies.world, settings.s3)),
+    store ?? (await openObjectStore(settings.url, world, settings.s3, openThreads)),
   )
 }
 

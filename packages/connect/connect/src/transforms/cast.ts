@@ -10,6 +10,7 @@ import type { NumberType, SchemaOptions } from '../data/schema.ts'
 import { sized, typeOf, unsized } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
 import { literalText } from '../text/display.ts'
+import { compileCaseWarning } from './name-case.ts'
 import {
   compileNestingCheck,
   planCopy,
@@ -59,15 +60,18 @@ const settings = {
 /** Converts a number to the type of a cast. */
 type Narrow = typeof narrowInRange
 
-export const cast = keyAndValue('Cast', settings, (config) => {
+export const cast = keyAndValue('Cast', settings, (config, { log }) => {
   const spec = parseSpec(config.spec)
   const toType = config['rounding.enabled'] ? narrowInRange : narrowExactly
   const change =
     typeof spec === 'string'
       ? wholeCast(spec, toType)
       : fieldCasts(spec, config['replace.null.with.default'], toType)
-  return (schema, value, record) =>
-    value === null ? { schema, value } : change(schema, value, record)
+  const warnOfCase = compileCaseWarning('Cast', typeof spec === 'string' ? [] : spec.keys(), log)
+  return (schema, value, record) => {
+    warnOfCase(value)
+    return value === null ? { schema, value } : change(schema, value, record)
+  }
 })
 
 function parseSpec(entries: readonly string[]): Target | Map<string, Target> {

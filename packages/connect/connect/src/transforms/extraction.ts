@@ -7,6 +7,7 @@ import { DataError } from '../data/errors.ts'
 import { fieldOf, perSchema } from '../data/schema.ts'
 import type { Field, Schema } from '../data/schema.ts'
 import type { Value } from '../data/value.ts'
+import { compileCaseWarning } from './name-case.ts'
 import {
   keyAndValue,
   nullSettings,
@@ -35,13 +36,17 @@ const pathSettings = {
 export const extractField = keyAndValue(
   'ExtractField',
   { field: setting.string({ doc: 'The field that replaces the key or value.' }), ...pathSettings },
-  (config) => {
+  (config, { log }) => {
     const purpose = 'field extraction'
     const path = parsePath(config.field, config['field.syntax.version'])
     const planOf = perSchema((schema) => fieldAt(schema, path, config['replace.null.with.default']))
+    const warnOfCase = compileCaseWarning('ExtractField', path.names.slice(0, 1), log)
     return (schema, value) => {
-      if (schema === null)
-        return { schema, value: value === null ? null : entryAt(requireMap(value, purpose), path) }
+      if (schema === null) {
+        const entry = value === null ? null : entryAt(requireMap(value, purpose), path)
+        if (entry === null) warnOfCase(value)
+        return { schema, value: entry }
+      }
       const struct = value === null ? null : requireStruct(value, purpose)
       const field = planOf(schema)
       return { schema: field.schema, value: struct && field.read(struct) }
@@ -59,7 +64,7 @@ export const valueToKey = defineTransform({
     }),
     ...pathSettings,
   },
-  create(config) {
+  create(config, { log }) {
     const purpose = 'copying fields from value to key'
     const paths = config.fields.map((name) => parsePath(name, config['field.syntax.version']))
     const planOf = perSchema((schema) =>
@@ -72,6 +77,8 @@ export const valueToKey = defineTransform({
       ({ text }) => javaHashCode(text),
       javaBucketCount(paths.length, paths.length),
     )
+    const firstNames = paths.flatMap(({ names }) => names.slice(0, 1))
+    const warnOfCase = compileCaseWarning('ValueToKey', firstNames, log)
     return (record) => {
       if (record.valueSchema) {
         const struct = requireStruct(record.value, purpose)
@@ -79,6 +86,7 @@ export const valueToKey = defineTransform({
         return { ...record, keySchema: schema, key: value }
       }
       const map = requireMap(record.value, purpose)
+      warnOfCase(map)
       return {
         ...record,
         keySchema: null,

@@ -7,6 +7,7 @@ import { perSchema } from '../data/schema.ts'
 import type { StructSchema } from '../data/schema.ts'
 import { requireField } from '../data/value.ts'
 import { parseLiteral } from '../text/literal.ts'
+import { compileCaseWarning } from './name-case.ts'
 import {
   planCopy,
   identityOf,
@@ -48,12 +49,14 @@ export const dropHeaders = defineTransform({
       valid: valid.listOf({ empty: false }),
     }),
   },
-  create(config) {
+  create(config, { log }) {
     const dropped = new Set(config.headers)
-    return (record) => ({
-      ...record,
-      headers: record.headers?.filter(({ key }) => !dropped.has(key)),
-    })
+    const warnOfCase = compileCaseWarning('DropHeaders', dropped, log)
+    return (record) => {
+      const headers = record.headers?.filter(({ key }) => !dropped.has(key))
+      if (headers?.length) warnOfCase(new Map(headers.map(({ key }) => [key, null])))
+      return { ...record, headers }
+    }
   },
 })
 
@@ -84,7 +87,7 @@ const headerFromSettings = {
   ...nullSettings,
 }
 
-export const headerFrom = keyAndValue('HeaderFrom', headerFromSettings, (config) => {
+export const headerFrom = keyAndValue('HeaderFrom', headerFromSettings, (config, { log }) => {
   const { fields: names, operation, 'replace.null.with.default': useDefaults } = config
   if (names.length !== config.headers.length)
     throw new ConfigException(
@@ -98,9 +101,11 @@ export const headerFrom = keyAndValue('HeaderFrom', headerFromSettings, (config)
       .map((field) => planCopy(field, useDefaults))
     return reshape(fields, identityOf(schema))
   })
+  const warnOfCase = compileCaseWarning('HeaderFrom', names, log)
   return (schema, value, { headers = [] }) => {
     if (schema === null) {
       const map = new Map(requireMap(value, purpose))
+      warnOfCase(map)
       const added = pairs.map(({ name, key }) => ({ key, schema, value: map.get(name) ?? null }))
       if (operation === 'move') for (const name of names) map.delete(name)
       return { schema, value: map, headers: [...headers, ...added] }

@@ -6,8 +6,8 @@ import { DataError } from '../data/errors.ts'
 import { narrow } from '../data/numbers.ts'
 import { isNumberType, sized, typeOf, unsized } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
+import { compileCaseCheck } from './name-case.ts'
 import {
-  compileCaseCheck,
   compileNestingCheck,
   keyAndValue,
   nullSettings,

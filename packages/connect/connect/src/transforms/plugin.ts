@@ -173,32 +173,6 @@ export function compileNestingCheck(names: Iterable<string>): (value: Value) => 
   }
 }
 
-/**
- * For transforms that hide fields. Returns a function that throws DataError if a value lacks one of
- * the names, but has it in another case, as after a move to a database that folds names.
- */
-export function compileCaseCheck(names: ReadonlySet<string>): (value: Value) => void {
-  return (value) => {
-    for (const name of names) {
-      if (findMember(value, name) !== undefined) continue
-      const folded = name.toLowerCase()
-      const similar = memberNames(value).find(
-        (other) =>
-          other.length === name.length && other.toLowerCase() === folded && !names.has(other),
-      )
-      if (similar !== undefined)
-        throw new LossError(
-          `The record has no field ${name}, but the field ${similar}, which this transform would not hide: add that name`,
-        )
-    }
-  }
-}
-
-function memberNames(value: Value): string[] {
-  if (value instanceof Struct) return value.schema.fields.map(({ name }) => name)
-  return Array.from(asMap(value)?.keys() ?? []).filter((key) => typeof key === 'string')
-}
-
 function findMember(parent: Value | undefined, name: string): Value | undefined {
   if (parent instanceof Struct) return fieldOf(parent.schema, name) && parent.get(name)
   return asMap(parent ?? null)?.get(name)

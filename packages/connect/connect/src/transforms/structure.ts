@@ -7,6 +7,7 @@ import { perSchema } from '../data/schema.ts'
 import type { StructSchema } from '../data/schema.ts'
 import { Struct, typeOf } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
+import { compileCaseWarning } from './name-case.ts'
 import {
   compileNestingCheck,
   planCopy,
@@ -81,7 +82,7 @@ function parseRenames(entries: readonly string[]): ReadonlyMap<Value, string> {
   return renames
 }
 
-export const replaceField = keyAndValue('ReplaceField', replaceSettings, (config) => {
+export const replaceField = keyAndValue('ReplaceField', replaceSettings, (config, { log }) => {
   const purpose = 'field replacement'
   const [excluded, included] = [new Set<Value>(config.exclude), new Set<Value>(config.include)]
   const keeps = (name: Value): boolean =>
@@ -103,13 +104,12 @@ export const replaceField = keyAndValue('ReplaceField', replaceSettings, (config
     })
     return reshape(fields, identityOf(schema))
   })
-  const checkNesting = compileNestingCheck([
-    ...config.exclude,
-    ...config.include,
-    ...oldNames.values(),
-  ])
+  const names = [...config.exclude, ...config.include, ...oldNames.values()]
+  const checkNesting = compileNestingCheck(names)
+  const warnOfCase = compileCaseWarning('ReplaceField', names, log)
   return (schema, value) => {
     checkNesting(value)
+    warnOfCase(value)
     if (value === null) return { schema, value }
     if (schema !== null) {
       const struct = requireStruct(value, purpose)

@@ -12,6 +12,7 @@ import { perSchema, Schema } from '../data/schema.ts'
 import { sized, Struct, typeOf } from '../data/value.ts'
 import type { Value } from '../data/value.ts'
 import { datePattern } from '../text/date-pattern.ts'
+import { compileCaseWarning } from './name-case.ts'
 import {
   compileNestingCheck,
   planCopy,
@@ -77,7 +78,7 @@ const settings = {
 export const timestampConverter = keyAndValue(
   'TimestampConverter',
   settings,
-  (config, { world }) => {
+  (config, { world, log }) => {
     const { field: name, 'replace.null.with.default': useDefaults } = config
     const convert = createConversion(config, world.clock.nowMs())
     const schemaAfter = perSchema(({ optional }) =>
@@ -113,8 +114,10 @@ export const timestampConverter = keyAndValue(
       return reshape(fields, { ...identityOf(schema), optional: schema.optional, defaultValue })
     })
     const checkNesting = compileNestingCheck([name])
+    const warnOfCase = compileCaseWarning('TimestampConverter', [name], log)
     return (schema, value) => {
       checkNesting(value)
+      warnOfCase(value)
       if (schema === null)
         return name === '' || value === null
           ? { schema, value: convert(value) }

@@ -5,6 +5,7 @@ import type { Logger, Timer } from '@samsa/ports'
 import { exponentialDelayMs, messageOf, present, sumOf } from '@samsa/stdx'
 import { AlertHistory } from './alerts/alert-history.ts'
 import { AlertStore } from './alerts/alert-store.ts'
+import { AssumedOffsets } from './alerts/assumed-offsets.ts'
 import { createChannels } from './alerts/channels.ts'
 import { Incidents } from './alerts/incidents.ts'
 import { Notifier } from './alerts/notifier.ts'
@@ -69,6 +70,7 @@ export class Monitor implements LagReports, AsyncDisposable {
   readonly #produced: RateHistory
   readonly #consumed: RateHistory
   readonly #store: AlertStore
+  readonly #assumedOffsets: AssumedOffsets | undefined
   readonly #alertHistory: AlertHistory | undefined
   readonly #silences: Silences
   readonly #incidents: Incidents
@@ -103,6 +105,8 @@ export class Monitor implements LagReports, AsyncDisposable {
     this.#notifiers = createChannels(cluster.world, settings).map(
       (channel) => new Notifier(channel, parts),
     )
+    if (settings.alertHistoryEnable || this.#notifiers.length > 0)
+      this.#assumedOffsets = new AssumedOffsets(this.#store, topics, this.#groups.byId)
     this.watched = { cluster, settings, topics, groups: this.#groups.byId, updatedAtMs: undefined }
     this.ready = this.refresh()
   }
@@ -206,6 +210,7 @@ export class Monitor implements LagReports, AsyncDisposable {
     await this.#groups.update(nowMs, failed)
     await this.#store.catchUp().catch(failed)
     const groups = [...this.#groups.byId.values()]
+    this.#assumedOffsets?.restore(nowMs)
     for (const group of groups) group.expectCommits(nowMs)
     const positions = groups.flatMap((group) => group.allPositions())
     const readable = positions.filter(({ source }) => source.leaderId >= 0 && !source.isDeleted)
@@ -232,6 +237,7 @@ export class Monitor implements LagReports, AsyncDisposable {
     // A slow receiver must not delay the next round.
     for (const notifier of this.#notifiers) void notifier.notify(nowMs)
     void this.#alertHistory?.save(this.#incidents)
+    void this.#assumedOffsets?.save(this.#incidents)
   }
 
   #addToHistories(nowMs: number, groups: readonly GroupSummary[]): void {

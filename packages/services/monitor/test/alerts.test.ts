@@ -131,3 +131,32 @@ for (const what of ['records', 'topic'])
       assert.match(text, /billing has ended, but records were deleted/)
       assert.match(text, /mailing has recovered/)
     }))
+
+test('a restart does not end an alert about a partition without a commit', () =>
+  Shop.run(async (shop) => {
+    await shop.produce(5)
+    const other = { topic: 'orders', partition: 1, offset: 0 }
+    await shop.admin.alterConsumerGroupOffsets('billing', [other])
+    const consumer = shop.kafka.consumer({ groupId: 'billing', enableAutoCommit: false })
+    consumer.subscribe(['orders'])
+    while (consumer.assignment().length === 0) await consumer.poll()
+    const first = await shop.monitor({ ...config, windowSize: 2 })
+    await shop.produce(3)
+    await shop.pause(10_000)
+    assert.match(takeTexts(shop).join(), /stopped committing in orders-0. Its lag is 3,/)
+    await first.close()
+    await consumer.close()
+
+    const second = await shop.monitor(config)
+    await shop.pause(10_000)
+    assert.deepEqual(takeTexts(shop), [])
+    assert.partialDeepStrictEqual(second.group('billing'), { status: 'ERR', lag: 3 })
+    await shop.commit({ billing: 8 })
+    await shop.pause(5000)
+    assert.deepEqual(takeTexts(shop), ['[local] The group billing has recovered.'])
+
+    // The stored offset has ended with the alert.
+    await shop.admin.deleteConsumerGroupOffsets('billing', [{ topic: 'orders', partition: 0 }])
+    await shop.pause(5000)
+    assert.partialDeepStrictEqual(second.group('billing'), { status: 'OK', lag: 0 })
+  }))

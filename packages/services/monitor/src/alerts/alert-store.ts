@@ -1,5 +1,5 @@
 import { Admin, Producer } from '@samsa/client'
-import type { Cluster } from '@samsa/client'
+import type { Cluster, TopicPartition } from '@samsa/client'
 import { createMissingTopic } from '@samsa/service-kit/topics'
 import { TopicTail } from '../collect/topic-tail.ts'
 import type { TopicWatch } from '../collect/topic-watch.ts'
@@ -8,11 +8,18 @@ import type { Incident } from './incidents.ts'
 
 export type ChannelName = 'webhook' | 'mail'
 
+/** Where the lag of a group begins in a partition without a commit. */
+export interface AssumedOffset extends TopicPartition {
+  readonly group: string
+  readonly offset: number
+}
+
 /** The values by table. A channel's table has the open incidents that it has sent. */
-type Tables = { silence: Silence; alert: { readonly incident: Incident } } & Record<
-  ChannelName,
-  { readonly incident: Incident; readonly sentAtMs: number }
->
+type Tables = {
+  silence: Silence
+  assumed: AssumedOffset
+  alert: { readonly incident: Incident }
+} & Record<ChannelName, { readonly incident: Incident; readonly sentAtMs: number }>
 
 /**
  * Silences and alerts, which outlive a monitor in a compacted topic. A key is `TABLE/ID`, and
@@ -21,6 +28,7 @@ type Tables = { silence: Silence; alert: { readonly incident: Incident } } & Rec
 export class AlertStore {
   readonly tables: { readonly [Name in keyof Tables]: Map<string, Tables[Name]> } = {
     silence: new Map(),
+    assumed: new Map(),
     alert: new Map(),
     webhook: new Map(),
     mail: new Map(),
@@ -80,8 +88,9 @@ export class AlertStore {
     this.tables[table].delete(id)
     try {
       const value = JSON.parse(text)
-      if (typeof (table === 'silence' ? value.group : value.incident.groupId) === 'string')
-        this.tables[table].set(id, value)
+      const group =
+        table === 'silence' || table === 'assumed' ? value.group : value.incident.groupId
+      if (typeof group === 'string') this.tables[table].set(id, value)
     } catch {
       // Already deleted.
     }

@@ -42,10 +42,22 @@ export class WatchedGroup {
 
   /** Also those with new records and no commit yet, which Burrow and kafka_exporter lack. */
   allPositions(): Position[] {
-    const waiting = this.#uncommitted
-      .values()
-      .filter(({ source, offset }) => source.endOffset > offset && !this.positions.has(source))
-    return [...this.positions.values(), ...waiting]
+    return [...this.positions.values(), ...this.awaitingCommit()]
+  }
+
+  /** The positions in partitions with new records and no commit yet. */
+  awaitingCommit(): Position[] {
+    return [...this.#uncommitted.values()].filter(
+      ({ source, offset }) => source.endOffset > offset && !this.positions.has(source),
+    )
+  }
+
+  /** Counts the lag of a partition without a commit from `offset`, unless it begins earlier. */
+  assume(source: WatchedPartition, offset: number, nowMs: number): void {
+    if (offset >= (this.#uncommitted.get(source)?.offset ?? Infinity)) return
+    const position = new Position(source, this.#settings)
+    position.correct(offset, nowMs)
+    this.#uncommitted.set(source, position)
   }
 
   /**
@@ -53,7 +65,7 @@ export class WatchedGroup {
    * group may keep its offsets elsewhere. A member that hangs loses its partitions, which stay.
    */
   expectCommits(nowMs: number): void {
-    if (this.type === 'Share') return
+    if (this.type === 'Share') return this.#uncommitted.clear()
     const topics = new Set(this.positions.keys().map(({ topic }) => topic))
     const isExpected = (source: WatchedPartition): boolean =>
       !this.positions.has(source) && topics.has(source.topic) && !source.isDeleted
@@ -62,9 +74,7 @@ export class WatchedGroup {
     for (const source of this.owners.keys().filter(isExpected)) {
       // The end must be of this round, or the member may have started after it.
       if (this.#uncommitted.has(source) || source.endSeenAtMs !== nowMs) continue
-      const position = new Position(source, this.#settings)
-      position.correct(source.endOffset, nowMs)
-      this.#uncommitted.set(source, position)
+      this.assume(source, source.endOffset, nowMs)
     }
   }
 

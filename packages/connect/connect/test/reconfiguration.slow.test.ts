@@ -43,6 +43,9 @@ test('a change during a pause applies to the backlog, and old tasks stop first',
   await kafka.produce('in', 'a')
   // Without new settings from its connector, the task stays paused.
   await connect.request('PUT', '/connectors/s/config', { ...config, label: 'bad' })
+  // So does a task that starts after the change, as in a restart of its worker.
+  await connect.request('POST', '/connectors/s/tasks/0/restart')
+  await connect.until(() => events.length === 3 && connect.states('s')[1] === 'PAUSED')
   await connect.request('PUT', '/connectors/s/resume')
   await connect.until(() => connect.states('s').includes('FAILED'))
   await connect.until(() => connect.worker.status('s')?.tasks[0]?.trace?.includes('waits') === true)

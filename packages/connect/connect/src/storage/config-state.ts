@@ -18,6 +18,8 @@ export interface StoredConnector {
   readonly tasks: readonly RawConfig[]
   /** The offset of the record that committed `tasks`. */
   readonly tasksRevision: number
+  /** What `config` was when `tasks` were committed. */
+  readonly configOfTasks?: RawConfig
 }
 
 export interface RestartRequest {
@@ -242,6 +244,7 @@ export class ConfigState {
       ...connector,
       tasks: written.length === count ? written.map(([, config]) => config) : [],
       tasksRevision: offset,
+      configOfTasks: connector.config,
     })
     this.workRevision++
   }

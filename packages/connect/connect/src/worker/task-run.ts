@@ -31,8 +31,6 @@ export class TaskRun implements Run {
   readonly #log: ReturnType<WorkerLogs['createLogger']>
   readonly #isolate: Isolate
   readonly #stopping = new AbortController()
-  /** That of the connector when the task started. */
-  readonly #config: unknown
   isHeld = false
   #isPaused = false
   #driver: Driver | undefined
@@ -50,7 +48,6 @@ export class TaskRun implements Run {
     this.#leader = leader
     this.#spec = spec
     this.#events = events
-    this.#config = services.stores.configs.connectors.get(spec.connectorName)?.config
     this.#log = services.logs.createLogger(spec.connectorName, spec.taskId)
     const ended = (message: string): void => {
       // A restart cures a leak. A crash at one record comes again, and then before any commit.
@@ -120,7 +117,7 @@ export class TaskRun implements Run {
     const isOutdated =
       stored !== undefined &&
       stored.tasksRevision < stored.revision &&
-      !isDeepStrictEqual(stored.config, this.#config)
+      !isDeepStrictEqual(stored.config, stored.configOfTasks)
     const isStarted = configs.targetOf(this.#spec.connectorName) === 'STARTED'
     this.isHeld = isStarted && this.#isPaused && isOutdated
     const isPaused = !isStarted || this.isHeld

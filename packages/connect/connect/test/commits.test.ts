@@ -105,6 +105,26 @@ test('a change of offsets needs a stop, and reaches only the named connector and
   assert.deepEqual(await counts(), [0, 3])
 })
 
+test('a change of offsets says what to do if the group of a stopped sink has a member', async () => {
+  await using connect = await start(sinkOf(() => ({ put() {} })))
+  await connect.run('static', { ...SINK, 'consumer.override.group.instance.id': 'i' })
+  await connect.until(async () => (await committed('static')) === 'a2,b3')
+  await connect.stop('static')
+  const partition = { kafka_topic: 'a', kafka_partition: 0 }
+  const changes = [{ kafka_offset: 0 }, null].map((offset) => ({
+    offsets: [{ partition, offset }],
+  }))
+  for (const body of [undefined, ...changes]) {
+    const response = await connect.request(
+      body ? 'PATCH' : 'DELETE',
+      '/connectors/static/offsets',
+      body,
+    )
+    assert.equal(response.status, 500)
+    assert.match(await response.text(), /connect-static still has members.*zombie sink task/)
+  }
+})
+
 test('a task fails at each topic and group that its owner may not use', async () => {
   const received: string[] = []
   const records = [numbered('out', 1), numbered('b', 2)]

@@ -13,6 +13,9 @@ import { untilStopped } from './connector-changes.ts'
 import type { Services } from './services.ts'
 import type { WorkerContext } from './worker-context.ts'
 
+/** How the coordinator rejects a commit, a deletion of offsets, and that of a group with members. */
+const HAS_MEMBERS = ['UNKNOWN_MEMBER_ID', 'GROUP_SUBSCRIBED_TO_TOPIC', 'NON_EMPTY_GROUP'] as const
+
 export interface GivenOffset {
   readonly partition: JsonObject | null
   readonly offset: JsonObject | null
@@ -124,6 +127,12 @@ async function changeSink(
         error.errorName === 'GROUP_ID_NOT_FOUND'
       )
         continue
+      if (HAS_MEMBERS.some((errorName) => KafkaClientError.is(error, errorName)))
+        throw new HttpError(
+          500,
+          `The offsets are not ${given === undefined ? 'reset' : 'altered'}, because the consumer group ${group} still has members. ` +
+            'Try again after their session.timeout.ms. If they stay, stop the other consumers of the group, or restart the worker with the zombie sink task.',
+        )
       throw new HttpError(
         500,
         `Failed to change the offsets of the consumer group ${group} (${key}): ${error.message}`,

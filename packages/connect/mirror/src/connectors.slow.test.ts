@@ -77,12 +77,17 @@ test('the connectors copy records, partitions, configurations and offsets', asyn
     downstream: 9,
     metadata: '',
   }
-  await b.produce('A.checkpoints.internal', checkpointFormat.encode(stray))
+  // The checkpoints of a deleted copy, or of a partition that it lacks, must not hold up the others.
+  const strays = [stray, { ...stray, topic: 'A.deleted' }, { ...stray, topic: 'A.t', partition: 7 }]
+  await b.produce(
+    'A.checkpoints.internal',
+    strays.map((one) => checkpointFormat.encode(one)),
+  )
   await connect.run('checkpoints', { ...config, 'connector.class': 'MirrorCheckpoint' })
   await connect.until(async () => (await b.groups.offsets('g,1'))[0]?.offset === 2)
   await commit(2)
-  await connect.until(
-    async () => (await translateOffsets(b.client(), 'A', 'g,1')).at(-1)?.offset === 1,
+  await connect.until(async () =>
+    (await translateOffsets(b.client(), 'A', 'g,1')).some(({ offset }) => offset === 1),
   )
   assert.partialDeepStrictEqual(await b.groups.offsets('g,1'), [
     { topic: 'A.t', offset: 2, metadata: 'm' },

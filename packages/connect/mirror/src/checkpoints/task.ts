@@ -5,7 +5,7 @@ import type { ConfigOf, SourceRecord, SourceTask, SourceTaskContext } from '@sam
 import { recordsIn } from '@samsa/service-kit/cluster'
 import { parseFlow, intervalMsOf, repeat } from '../coordination.ts'
 import type { Flow } from '../flow.ts'
-import { groupOffsets, readCheckpoints, fetchSpans } from '../reading.ts'
+import { groupOffsets, partitionCounts, readCheckpoints, fetchSpans } from '../reading.ts'
 import type { GroupOffset } from '../reading.ts'
 import { checkpointFormat, offsetSyncFormat } from '../records.ts'
 import type { Checkpoint } from '../records.ts'
@@ -205,10 +205,15 @@ export class MirrorCheckpointTask implements SourceTask {
   /** Leaves out the offsets that may be of a deleted copy, and would skip records in a new one. */
   async #inCurrentCopies(offsets: readonly GroupOffset[]): Promise<GroupOffset[]> {
     const admin = this.#flow.admin('target')
-    const ends = await admin.listOffsets(
-      offsets.map(({ topic, partition }) => ({ topic, partition, offset: 'latest' })),
-    )
     const topics = new Set(offsets.map(({ topic }) => topic))
+    // `listOffsets` would wait for a missing partition until its timeout, once for each group.
+    const counts = await partitionCounts(admin, [...topics])
+    const existing = offsets.filter(({ topic, partition }) => partition < (counts.get(topic) ?? 0))
+    if (existing.length === 0) return []
+    const ends = await admin.listOffsets(
+      existing.map(({ topic, partition }) => ({ topic, partition, offset: 'latest' })),
+    )
+    // The ids are read after the ends, so that no end of a new copy passes as one of the old.
     for (const [topic, described] of await admin.describeTopics([...topics])) {
       const before = this.#copies.get(topic)
       if (described instanceof Error || described.topicId === before?.topicId) continue
@@ -216,7 +221,7 @@ export class MirrorCheckpointTask implements SourceTask {
       const firstRound = before === undefined ? 0 : this.#rounds + 2
       this.#copies.set(topic, { topicId: described.topicId, firstRound })
     }
-    return offsets.filter(({ topic, partition, offset }) => {
+    return existing.filter(({ topic, partition, offset }) => {
       const end = ends.get(partitionKey(topic, partition))
       if (end instanceof KafkaClientError && !end.retriable) throw end
       if (end === undefined || end instanceof Error) return false

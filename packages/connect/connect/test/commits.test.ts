@@ -5,12 +5,12 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { startKafka } from '@samsa/testing'
 
 import { parseTopicCreation } from '../src/driver/topic-creation.ts'
-import { testConnect } from '../src/index.ts'
+import { RetriableError, testConnect } from '../src/index.ts'
 import type { Plugin, SinkRecord, SinkTask } from '../src/index.ts'
 import { counter, numbered, sinkOf, sourceOf } from './plugins.ts'
 
 const tiny = { name: 'tiny', configs: { 'max.message.bytes': 1 } }
-const kafka = await startKafka({ topics: ['a', 'b', 'out', tiny] })
+const kafka = await startKafka({ topics: ['a', 'b', 'out', 'flushed', tiny] })
 after(() => kafka.close())
 await kafka.produce('a', ['1', '2'])
 await kafka.produce('b', ['1', '2', '3'])
@@ -43,6 +43,56 @@ test('a sink that has failed commits nothing that it may have buffered', async (
     await connect.stop(name)
     assert.equal(await committed(name), '')
   }
+})
+
+test('after a flush that throws, the same task gets the records since the last commit', async () => {
+  await kafka.produce('flushed', ['1', '2'])
+  const written: unknown[] = []
+  let [isDown, retries] = [true, 0]
+  await using connect = await start(
+    sinkOf(({ timeout }) => {
+      const buffer: unknown[] = []
+      return {
+        put(records) {
+          timeout(10)
+          // The worker still holds these records when the flush fails.
+          if (isDown && records.some(({ value }) => value === 5n) && ++retries > 0)
+            throw new RetriableError('busy')
+          buffer.push(...records.map(({ value }) => value))
+        },
+        flush() {
+          const taken = buffer.splice(0)
+          if (isDown) throw new Error('lost the buffer')
+          written.push(...taken)
+        },
+      }
+    }),
+  )
+  const trace = () => connect.worker.status('flush')?.tasks[0]?.trace
+  const failures = () => connect.logs.filter(({ message }) => /flush has failed/.test(message))
+  const recover = async (offsets: string): Promise<void> => {
+    const { length } = failures()
+    await connect.until(() => failures().length > length + 1)
+    assert.match(trace() ?? '', /^Warning: .*lost the buffer/)
+    assert.deepEqual(connect.states('flush'), ['RUNNING', 'RUNNING'])
+    isDown = false
+    await connect.until(async () => (await committed('flush')) === offsets && !trace())
+  }
+  await connect.run('flush', { ...SINK, topics: 'flushed' })
+  await recover('flushed2')
+  isDown = true
+  await kafka.produce('flushed', ['3', '4'])
+  await kafka.produce('flushed', ['5'])
+  await connect.until(() => retries > 0)
+  await recover('flushed5')
+  assert.deepEqual(written, [1n, 2n, 3n, 4n, 5n])
+
+  isDown = true
+  await kafka.produce('flushed', ['6'])
+  await connect.until(trace)
+  await connect.stop('flush')
+  assert.equal(await committed('flush'), 'flushed5')
+  assert.ok(!connect.logs.some(({ message }) => /not stopped cleanly|not committed/.test(message)))
 })
 
 test('a record that is reported during a flush is not committed without its dead letter', async () => {

@@ -70,14 +70,16 @@ test('sinks', async (t) => {
     async () => {
       const written: unknown[] = []
       let flushes = 0
-      const sink = sinkOf(() => {
+      const sink = sinkOf(({ raiseError }) => {
         const buffer: unknown[] = []
         return {
           put: (records) => void buffer.push(...records.map(({ value }) => value)),
           flush() {
             const taken = buffer.splice(0)
-            if (flushes++ === 0) throw Object.assign(new Error('disk full'), { code: 'ENOSPC' })
-            written.push(...taken)
+            if (flushes++ > 0) return void written.push(...taken)
+            const error = Object.assign(new Error('disk full'), { code: 'ENOSPC' })
+            raiseError(error)
+            throw error
           },
         }
       })

@@ -79,13 +79,15 @@ export interface SinkTask {
    */
   put(records: readonly SinkRecord[]): Awaitable<void>
   /**
-   * Makes all records of earlier `put` calls durable. The worker then commits their offsets. An
-   * error fails the task. After a RetriableError it restarts at the committed offsets.
+   * Makes all records of earlier `put` calls durable. The worker then commits their offsets. After
+   * an error the task continues with a warning, and gets the records since its last commit again.
+   * To fail instead, call `context.raiseError`.
    */
   flush?(): Awaitable<void>
   /**
    * Replaces `flush`: receives the offsets after the delivered records, and returns those that are
-   * safe to commit. After a `put` that has thrown, these may cover records of that call.
+   * safe to commit. After a `put` that has thrown, these may cover records of that call. An error
+   * has the same effect as one of `flush`.
    */
   preCommit?(offsets: readonly SinkOffset[]): Awaitable<readonly SinkOffset[]>
   /**

@@ -39,6 +39,8 @@ interface Progress extends TopicPartition {
   /** After the records that the task has accepted. */
   delivered?: number
   committed?: SinkOffset
+  /** Where the task continues after a failed flush: at its last commit, seek or first record. */
+  rewindOffset?: number
 }
 
 /**
@@ -150,7 +152,7 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       if (progress === undefined) this.#earlySeeks.set(partitionName(offset), offset)
       else {
         this.#consumer.seek(offset, offset.offset)
-        progress.delivered = offset.offset
+        progress.delivered = progress.rewindOffset = offset.offset
         progress.offered = undefined
       }
     }
@@ -229,9 +231,12 @@ export class SinkDriver implements Driver, SinkDriverCalls {
     for (const { topic } of records.partitions)
       await this.#context.access.check('consumer', 'Read', 'Topic', topic)
     for (const batch of records.partitions) {
+      const progress = present(this.#assigned.get(partitionName(batch)), 'the partition is open')
+      const [first] = batch
       batch.forEach((record) => this.#packer.add(record, record.timestamp, record.offset))
-      present(this.#assigned.get(partitionName(batch)), 'the partition is open').offered =
-        batch.nextOffset
+      progress.offered = batch.nextOffset
+      const firstOffset = first?.offset ?? batch.nextOffset
+      progress.rewindOffset = Math.min(progress.rewindOffset ?? Infinity, firstOffset)
     }
     this.#activeCount += records.count
     const startMs = this.#nowMs()
@@ -262,7 +267,9 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       delivered === undefined ? [] : { topic, partition, offset: delivered },
     )
     if (current.length === 0 && assigned.every(({ offered }) => offered === undefined)) return
-    const changed = (await link.call('preCommit', current)).filter((position) => {
+    const safe = await link.call('preCommit', current)
+    if (safe === undefined) return this.#rewind()
+    const changed = safe.filter((position) => {
       const { offered, delivered, committed } = this.#assigned.get(partitionName(position)) ?? {}
       // A task may have written a part of the records that it has not accepted.
       const received = offered ?? delivered ?? -1
@@ -281,9 +288,21 @@ export class SinkDriver implements Driver, SinkDriverCalls {
       await this.#commits.time(() => this.#consumer.commitSync(changed, { timeoutMs }))
       this.hasCommitted = true
       for (const position of changed)
-        for (const progress of this.#progressOf([position])) progress.committed = position
+        for (const progress of this.#progressOf([position])) {
+          progress.committed = position
+          progress.rewindOffset = position.offset
+        }
     } catch (error) {
       this.#warn(error)
+    }
+  }
+
+  /** A flush covers all partitions, also if only some are revoked. */
+  #rewind(): void {
+    for (const progress of this.#progressOf(this.#consumer.assignment())) {
+      const { topic, partition, offered, delivered, rewindOffset: offset } = progress
+      if (offset !== undefined && offset !== (offered ?? delivered))
+        this.seek([{ topic, partition, offset }])
     }
   }
 

@@ -46,7 +46,15 @@ export const fileSink = sinkConnector({
     return {
       // One write for each batch, so that the lines of several tasks do not mix.
       put: (records) => append(descriptor, Buffer.from(formatLines(records)), context),
-      flush: () => (canSync ? fdatasyncSync(descriptor) : undefined),
+      flush() {
+        try {
+          if (canSync) fdatasyncSync(descriptor)
+        } catch (error) {
+          // A task that continued would append the same lines again without end.
+          context.raiseError(error)
+          throw error
+        }
+      },
       stop() {
         if (descriptor >= 0) closeSync(descriptor)
         // Another file of the process may get the number.

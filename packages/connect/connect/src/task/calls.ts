@@ -74,7 +74,8 @@ export interface SinkCalls {
    * False after a RetriableError. The task keeps the records, and the next call puts them again.
    */
   put(records: PackedRecords): Promise<boolean>
-  preCommit(offsets: readonly SinkOffset[]): Promise<readonly SinkOffset[]>
+  /** Undefined if the flush has failed. The task then needs all uncommitted records again. */
+  preCommit(offsets: readonly SinkOffset[]): Promise<readonly SinkOffset[] | undefined>
   close(partitions: readonly TopicPartition[]): Promise<void>
 }
 

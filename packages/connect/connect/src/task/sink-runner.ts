@@ -1,5 +1,5 @@
 import type { TopicPartition } from '@samsa/client'
-import { partitionName } from '@samsa/stdx'
+import { messageOf, partitionName } from '@samsa/stdx'
 import type { Awaitable } from '../api/connector.ts'
 import { warnWhileWaiting } from '../api/long-wait.ts'
 import { parseSettings } from '../api/settings.ts'
@@ -10,6 +10,7 @@ import { sinkPipeline } from '../pipeline/sink-pipeline.ts'
 import type { SinkPipeline } from '../pipeline/sink-pipeline.ts'
 import { samplesOf } from './calls.ts'
 import type { Sample, SinkCalls } from './calls.ts'
+import { formatTrace } from './failure.ts'
 import { RecordUnpacker } from './packed-records.ts'
 import type { PackedRecords } from './packed-records.ts'
 import type { Runner, RunnerContext } from './runner.ts'
@@ -63,6 +64,7 @@ class SinkRunner implements Runner, SinkCalls {
   readonly #counters = { 'sink-record-read-total': 0, 'sink-record-send-total': 0 }
   /** The records of a `put` that has to be repeated. */
   #held: SinkRecord[] | undefined
+  #hasFlushFailed = false
 
   constructor(
     task: SinkTask,
@@ -110,7 +112,7 @@ class SinkRunner implements Runner, SinkCalls {
     return true
   }
 
-  async preCommit(offsets: readonly SinkOffset[]): Promise<readonly SinkOffset[]> {
+  async preCommit(offsets: readonly SinkOffset[]): Promise<readonly SinkOffset[] | undefined> {
     const task = this.#task
     // A sink that has failed may have lost what it had buffered.
     const mustNotCommit =
@@ -118,8 +120,7 @@ class SinkRunner implements Runner, SinkCalls {
       task.commitsAfterFailure !== true &&
       (task.flush !== undefined || task.preCommit !== undefined)
     if (mustNotCommit) return []
-    if (task.preCommit === undefined) await this.#orFail(() => task.flush?.())
-    const safe = await this.#orFail(() => task.preCommit?.(offsets) ?? offsets)
+    const safe = await this.#flush(offsets)
     await this.#pipeline.flush()
     return safe
   }
@@ -151,6 +152,24 @@ class SinkRunner implements Runner, SinkCalls {
       await this.#task.stop?.()
     } finally {
       this.#pipeline.logSkips(true)
+    }
+  }
+
+  async #flush(offsets: readonly SinkOffset[]): Promise<readonly SinkOffset[] | undefined> {
+    const task = this.#task
+    const { log, warning } = this.#context.context
+    try {
+      if (task.preCommit === undefined) await this.#watch(Promise.resolve(task.flush?.()))
+      const safe = await this.#watch(Promise.resolve(task.preCommit?.(offsets) ?? offsets))
+      if (this.#hasFlushFailed) warning('flush', undefined)
+      this.#hasFlushFailed = false
+      return safe
+    } catch (error) {
+      log.error('A flush has failed', { reason: formatTrace(error) })
+      warning('flush', `The task repeats the records since its last commit: ${messageOf(error)}`)
+      this.#hasFlushFailed = true
+      this.#held &&= []
+      return undefined
     }
   }
 

@@ -314,7 +314,11 @@ export const serviceRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'also after its first rows',
       faults: [
-        { file: 'engine/printer.ts', code: 'connection.run(', broken: 'connection.stream(' },
+        {
+          file: 'engine/printer.ts',
+          code: '    )\n    send(true)',
+          broken: '    ).catch(() => {})\n    send(true)',
+        },
       ],
     },
     {

@@ -11,9 +11,10 @@ import type { ListenerContext } from './listener-context.ts'
 import { BatchFailedError } from './listener-options.ts'
 import type { AnyRecord, ListenerSettings } from './listener-options.ts'
 import type { PauseGate } from './pause-gate.ts'
-import { TransactionFailedError } from './producers.ts'
+import { TransactionFailedError, TransactionTimeoutError } from './producers.ts'
 import { checkReplyAddress, sendErrorReply, sendReply } from './replies.ts'
 import { readRetryState } from './retry-topics.ts'
+import type { SlowCall, SlowCalls } from './slow-calls.ts'
 
 export type Handler = (input: AnyRecord | AnyRecord[], context: ListenerContext) => unknown
 
@@ -24,6 +25,7 @@ export interface ListenerRuntime {
   readonly handler: Handler
   readonly policy: ErrorPolicy
   readonly gate: PauseGate
+  readonly slowCalls: SlowCalls
   readonly counts: {
     received: number
     failed: number
@@ -136,9 +138,10 @@ export class Deliveries {
   }
 
   async #settle(whole: Call, run: Run): Promise<void> {
-    const { gate, policy, counts } = this.#runtime
+    const { gate, policy, counts, settings, slowCalls } = this.#runtime
+    const slow = settings.transactional === true ? slowCalls.take(whole.records) : undefined
     // The last is the next.
-    const calls = [whole]
+    const calls = slow === undefined ? [whole] : splitAtSlowCall(whole, slow).reverse()
     let isFirst = whole.failed === undefined
     for (let call = calls.pop(); call !== undefined; call = calls.pop()) {
       const [first] = call.records
@@ -176,6 +179,7 @@ export class Deliveries {
       }
       counts[COUNTERS[action]] += call.records.length
     }
+    if (slow !== undefined) slowCalls.remove(present(whole.records[0], 'a call has a record'))
   }
 
   /** Calls the handler once. Returns what remains to be done, in order. */
@@ -200,7 +204,11 @@ export class Deliveries {
         )
       await handle()
     } catch (error) {
-      if (error instanceof TransactionFailedError && settings.transactional === true) throw error
+      if (error instanceof TransactionFailedError && settings.transactional === true) {
+        if (error.cause instanceof TransactionTimeoutError)
+          this.#runtime.slowCalls.add(given.records, call.retries, error.cause)
+        throw error
+      }
       // The run still holds the offset back, until `deliver` resolves.
       manual?.ack()
       return this.#split(given, error)
@@ -400,6 +408,15 @@ class UnreadRecordError extends BatchFailedError {}
 
 function passesFilter({ filter }: ListenerSettings, record: AnyRecord): boolean {
   return filter === undefined || toolkit.verdictOf('filter', filter(record))
+}
+
+/** A batch that is delivered again may have records that the slow call did not have. */
+function splitAtSlowCall(whole: Call, { offsets, retries, failed }: SlowCall): Call[] {
+  const isOfCall = ({ offset }: AnyRecord): boolean => offsets.includes(offset)
+  const from = whole.records.findIndex(isOfCall)
+  const to = whole.records.findLastIndex(isOfCall) + 1
+  const again = { ...slice(whole, from, to), records: whole.records.filter(isOfCall) }
+  return [slice(whole, 0, from), { ...again, retries, failed }, slice(whole, to)]
 }
 
 function slice(call: Call, from: number, to = call.records.length): Call {

@@ -12,6 +12,7 @@ import type { EventDetail } from './events.ts'
 import { findFormerRetries } from './former-retries.ts'
 import type { ListenerSettings } from './listener-options.ts'
 import { PauseGate } from './pause-gate.ts'
+import { SlowCalls } from './slow-calls.ts'
 
 export interface ListenerStatus {
   readonly id: string
@@ -66,6 +67,7 @@ export class Listener {
       counts,
       policy: new ErrorPolicy(environment, settings),
       gate: new PauseGate(),
+      slowCalls: new SlowCalls(),
     }
   }
 

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { AbortableTransactionError, KafkaClientError } from '@samsa/client'
+import { AbortableTransactionError, KafkaClientError, ProducerFencedError } from '@samsa/client'
 import type { Admin, Kafka, Producer, ProducerConfig } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import type { Clock } from '@samsa/ports'
@@ -31,6 +31,17 @@ export class TransactionFailedError extends Error {
   constructor(cause: unknown) {
     super(`The transaction has failed: ${messageOf(cause)}`, { cause })
     this.name = 'TransactionFailedError'
+  }
+}
+
+/** The coordinator has ended a transaction that took longer than `transaction.timeout.ms`. */
+export class TransactionTimeoutError extends Error {
+  constructor(elapsedMs: number, timeoutMs: number, cause: unknown) {
+    super(
+      `The transaction took ${Math.ceil(elapsedMs)} ms, longer than transaction.timeout.ms (${timeoutMs}): do less in it, or raise transactionTimeoutMs of the application's producer`,
+      { cause },
+    )
+    this.name = 'TransactionTimeoutError'
   }
 }
 
@@ -217,6 +228,7 @@ export class Producers {
   /** Returns an error only if the transaction is aborted for certain. */
   async #complete<T>(producer: AnyProducer, work: () => T | Promise<T>): Promise<Outcome<T>> {
     const scope: Scope = { producer, state: 'open', parts: new Set() }
+    const startMs = this.#clock.monotonicMs()
     try {
       const result = await this.#scope.run(scope, work)
       // This includes parts that are added in the meantime.
@@ -228,15 +240,26 @@ export class Producers {
     } catch (error) {
       const isOfWork = scope.state === 'open' || error instanceof AbortableTransactionError
       scope.state = 'aborted'
-      if (
-        !isOfWork ||
-        ENDED_BY_COORDINATOR.has(toolkit.findCause(error, KafkaClientError)?.errorName ?? '')
-      )
-        throw error
-      await producer.abortTransaction()
+      const elapsedMs = this.#clock.monotonicMs() - startMs
+      const isOutage = [error, scope.failure?.error].some(toolkit.failsAnyRecord)
+      const isTooSlow = elapsedMs > producer.transactionTimeoutMs && !isOutage
+      const fail = (cause: unknown): never => {
+        if (!isTooSlow || !isEndedByCoordinator(cause)) throw cause
+        throw new TransactionTimeoutError(elapsedMs, producer.transactionTimeoutMs, cause)
+      }
+      if (!isOfWork || ENDED_BY_COORDINATOR.has(errorNameOf(error))) fail(error)
+      await producer.abortTransaction().catch(fail)
       return { error }
     }
   }
+}
+
+function isEndedByCoordinator(error: unknown): boolean {
+  return error instanceof ProducerFencedError || ENDED_BY_COORDINATOR.has(errorNameOf(error))
+}
+
+function errorNameOf(error: unknown): string {
+  return toolkit.findCause(error, KafkaClientError)?.errorName ?? ''
 }
 
 type Outcome<T> = { readonly result: T } | { readonly error: unknown }

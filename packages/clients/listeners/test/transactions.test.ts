@@ -167,3 +167,51 @@ test('work that outlives its part of a transaction is committed with it, or not 
   await kafka.records('out', { isolation: 'read_committed', atLeast: 2 })
   assert.deepEqual(await visible(kafka, 'out'), ['3', '4'])
 })
+
+test('a handler that keeps outlasting its transaction fails with its own records', async (t) => {
+  const { kafka, application } = await fixture(t, { topics: ['orders', 'orders-dlt', 'out'] })
+  await kafka.produce('orders', numbers(2))
+  const real = createNodeWorld()
+  let skippedMs = 0
+  const clock = {
+    nowMs: () => real.clock.nowMs(),
+    monotonicMs: () => real.clock.monotonicMs() + skippedMs,
+    after: real.clock.after.bind(real.clock),
+  }
+  const app = application({
+    transactionalIdPrefix: 'a-',
+    client: { bootstrapServers: kafka.bootstrapServers, world: { ...real, clock } },
+    producer: { transactionTimeoutMs: 20_000 },
+  })
+  const isOpen = async (): Promise<boolean> =>
+    (await app.admin.listTransactions()).some(({ state }) => state !== 'CompleteAbort')
+  const attempts: number[] = []
+  app.listen(
+    {
+      topics: 'orders',
+      transactional: true,
+      batch: true,
+      retries: 1,
+      filter: ({ value }) => value !== 0,
+    },
+    async (records, { attempt }) => {
+      const values = records.map(({ value }) => value)
+      if (values.includes(1)) {
+        // The next delivery of the batch is longer.
+        if (attempts.push(attempt) === 1) await kafka.produce('orders', '2')
+        skippedMs += 21_000
+        await kafka.clock.advance({ seconds: 31 })
+        await until(async () => !(await isOpen()))
+        // This transaction fails at its commit, the others at their send.
+        if (attempts.length === 2) return
+      }
+      await app.template.send({ topic: 'out', value: values })
+    },
+  )
+  await app.start()
+  await kafka.records('out', { atLeast: 1, isolation: 'read_committed', timeoutMs: 60_000 })
+  const [dead, ...others] = await kafka.records('orders-dlt')
+  assert.deepEqual([attempts, dead?.value, others], [[1, 1, 2], '1', []])
+  assert.match(JSON.stringify(dead?.headers), /longer than transaction.timeout.ms \(20000\)/)
+  assert.deepEqual(await visible(kafka, 'out'), ['[2]'])
+})

@@ -56,6 +56,8 @@ import type { Transaction } from './transaction-run.ts'
  * `close()` waits for all records.
  */
 export class Producer<K = Data, V = Data> {
+  /** @internal `transaction.timeout.ms`, wherever it was set. */
+  readonly transactionTimeoutMs: number
   readonly #cluster: Cluster
   readonly #closed: (() => Promise<void>) | undefined
   readonly #topics: ProducerTopics
@@ -97,6 +99,7 @@ export class Producer<K = Data, V = Data> {
     this.#cluster = cluster
     this.#closed = closed
     this.#maxBlockMs = values.maxBlockMs
+    this.transactionTimeoutMs = values.transactionTimeoutMs
     if (values.enableMetricsPush) cluster.metricsPusher.add(() => this.metrics())
     this.#maxRequestBytes = values.maxRequestSize
     this.#room = new RoomQueue(values.bufferMemory)

@@ -39,7 +39,7 @@ export class ProducerFencedError extends FatalTransactionError {
   constructor(cause?: unknown) {
     super(
       errors.PRODUCER_FENCED.code,
-      'The producer is fenced: there is a newer producer with the same transactional id, or the transaction has timed out',
+      'The producer is fenced: there is a newer producer with the same transactional id, or the transaction took longer than transaction.timeout.ms',
       cause,
     )
     this.name = 'ProducerFencedError'

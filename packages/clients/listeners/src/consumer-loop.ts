@@ -13,13 +13,19 @@ import * as toolkit from '@samsa/client/toolkit'
 import { backoffMs, retry, sleep, unlessAborted } from '@samsa/ports'
 import type { RetryPolicy } from '@samsa/ports'
 import { OFFSET_REFRESH_MS } from '@samsa/service-kit/topics'
-import { messageOf } from '@samsa/stdx'
+import { messageOf, partitionName } from '@samsa/stdx'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerRuntime } from './deliveries.ts'
 import type { EventDetail } from './events.ts'
 import type { AnyRecord } from './listener-options.ts'
 
 export type AnyConsumer = Consumer<unknown, unknown>
+
+interface Seek {
+  /** Undefined for all. */
+  readonly partitions: readonly TopicPartition[] | undefined
+  readonly move: (consumer: AnyConsumer, partitions: readonly TopicPartition[]) => Promise<void>
+}
 
 const RESTART_BACKOFF = { firstMs: 200, largestMs: 30_000 }
 /** A consumer that has replaced a failed one counts as healthy after this time. */
@@ -55,7 +61,7 @@ export class ConsumerLoop {
   #idleCheck: AbortController | undefined
   #keeping: AbortController | undefined
   #hasStarted = false
-  #betweenRuns: ((consumer: AnyConsumer) => Promise<void>)[] = []
+  readonly #seeks: Seek[] = []
   #failure: { readonly error: unknown; readonly count: number; untilMs: number } | undefined
 
   /**
@@ -94,10 +100,13 @@ export class ConsumerLoop {
     return (this.#consumer ?? this.#shareConsumer)?.metrics() ?? []
   }
 
-  /** Calls `work` when the consumer has its partitions, no handler runs and no record is queued. */
-  interrupt(work: (consumer: AnyConsumer) => Promise<void>): void {
-    this.#betweenRuns.push(work)
-    this.#run?.stop().catch(() => undefined)
+  /**
+   * Calls `move` with those of the partitions that the consumer has, once no handler runs for them
+   * and none of their records is queued. The other partitions keep their unfinished records.
+   */
+  seek(partitions: Seek['partitions'], move: Seek['move']): void {
+    this.#seeks.push({ partitions, move })
+    this.#scheduleSeeks()
   }
 
   /** The consumer must know of a pause too, or it would fetch records only to hold them. */
@@ -225,15 +234,30 @@ export class ConsumerLoop {
     const deliveries = new Deliveries(this.#runtime, this.#suffix, consumer)
     const options = this.#runOptions(deliveries)
     if (this.#runtime.settings.transactional === true) void this.#keepOffsets(consumer, deliveries)
-    for (;;) {
-      while (this.isReady && this.#betweenRuns.length > 0)
-        await this.#betweenRuns.shift()?.(consumer)
-      if (this.#closing.signal.aborted) return
-      this.#run = consumer.run(options)
-      await this.#run.finished
-      if (this.#runtime.settings.transactional === true && !this.#closing.signal.aborted)
-        await this.#seekToCommitted(consumer)
-    }
+    if (this.#closing.signal.aborted) return
+    this.#run = consumer.run(options)
+    this.#scheduleSeeks()
+    await this.#run.finished
+    if (!this.#closing.signal.aborted) throw new Error('Its consumer was closed by its Kafka client')
+  }
+
+  #scheduleSeeks(): void {
+    const consumer = this.#consumer
+    if (consumer === undefined || !this.isReady || this.#seeks.length === 0) return
+    this.#run?.interrupt(async (release) => {
+      for (let seek = this.#seeks[0]; seek !== undefined && this.isReady; seek = this.#seeks[0]) {
+        const wanted = seek.partitions?.map(partitionName)
+        const own = consumer
+          .assignment()
+          .filter((place) => wanted?.includes(partitionName(place)) ?? true)
+        await release(own)
+        if (this.#closing.signal.aborted) return
+        if (this.#runtime.settings.transactional === true)
+          await this.#seekToCommitted(consumer, own)
+        this.#seeks.shift()
+        await seek.move(consumer, own)
+      }
+    })
   }
 
   /** Runs until the consumer is closed. */
@@ -254,11 +278,13 @@ export class ConsumerLoop {
   }
 
   /**
-   * A run that is stopped returns to the start of an unfinished batch, of which transactions may
-   * have committed a part.
+   * A released partition returns to the start of an unfinished batch, of which transactions may have
+   * committed a part. It stays there if the seek fails.
    */
-  async #seekToCommitted(consumer: AnyConsumer): Promise<void> {
-    const partitions = consumer.assignment()
+  async #seekToCommitted(
+    consumer: AnyConsumer,
+    partitions: readonly TopicPartition[],
+  ): Promise<void> {
     const committed = await consumer.committed(partitions)
     for (const partition of partitions) {
       const offset = committed.get(partitionKey(partition.topic, partition.partition))
@@ -268,7 +294,7 @@ export class ConsumerLoop {
 
   #becomeReady(): void {
     this.isReady = true
-    if (this.#betweenRuns.length > 0) this.#run?.stop().catch(() => undefined)
+    this.#scheduleSeeks()
   }
 
   async #assigned(consumer: AnyConsumer, partitions: readonly TopicPartition[]): Promise<void> {

@@ -124,8 +124,8 @@ export class Listener {
   }
 
   /**
-   * Continues at another position after the running handlers, in all partitions that this instance
-   * has or in those of them that are given. Resolves when the position is committed, so a handler
+   * Continues at another position in all partitions that this instance has, or in those of them that
+   * are given, after their running handlers. Resolves when the position is committed, so a handler
    * must not await it.
    */
   async seek(target: SeekTarget, partitions?: readonly TopicPartition[]): Promise<void> {
@@ -135,9 +135,7 @@ export class Listener {
     if (loop === undefined || this.#runtime.settings.shareGroup === true)
       throw new Error(`Listener ${this.id} cannot seek: it is stopped, or reads a share group`)
     await new Promise<void>((resolve, reject) => {
-      loop.interrupt(
-        async (consumer) => await seek(consumer, target, partitions).then(resolve, reject),
-      )
+      loop.seek(partitions, (consumer, own) => seek(consumer, target, own).then(resolve, reject))
       const stopped = (): void =>
         reject(new Error(`Listener ${this.id} has stopped before the seek`))
       loop.finished.then(stopped, stopped)
@@ -251,16 +249,8 @@ function checkTarget(target: SeekTarget): void {
 async function seek(
   consumer: AnyConsumer,
   target: SeekTarget,
-  wanted: readonly TopicPartition[] | undefined,
+  partitions: readonly TopicPartition[],
 ): Promise<void> {
-  const partitions = consumer
-    .assignment()
-    .filter(
-      (own) =>
-        wanted?.some(
-          ({ topic, partition }) => topic === own.topic && partition === own.partition,
-        ) ?? true,
-    )
   const [starts, ends] = await Promise.all([
     consumer.beginningOffsets(partitions),
     consumer.endOffsets(partitions),

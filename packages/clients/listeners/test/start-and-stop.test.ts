@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { until } from '@samsa/waits'
 import { fixture } from './fixture.ts'
 
 test('an application that a handler closes lets it finish, and a later close waits', async (t) => {
@@ -42,6 +43,33 @@ test('a seek during the start waits for the partitions', async (t) => {
   await listener.seek({ offset: 2 })
   await kafka.groups.caughtUp('shop', 'orders')
   assert.deepEqual(handled, [2])
+})
+
+test('a seek leaves the unacknowledged records of other partitions alone', async (t) => {
+  const { kafka, application, committed } = await fixture(t, {
+    topics: [{ name: 'orders', partitions: 2 }],
+  })
+  const produce = (value: string) =>
+    kafka.produce(
+      'orders',
+      [0, 1].map((partition) => ({ partition, value })),
+    )
+  await produce('0')
+  const app = application()
+  const acks: [string, () => void][] = []
+  const listener = app.listen({ topics: 'orders', ackMode: 'manual' }, (record, { ack }) => {
+    acks.push([`${record.partition}:${record.offset}`, ack])
+  })
+  await app.start()
+  await until(() => acks.length === 2)
+  await listener.seek('end', [{ topic: 'orders', partition: 0 }])
+  await produce('1')
+  const seen = (): string[] => acks.map(([place]) => place).sort()
+  await until(() => seen().includes('0:1') && seen().includes('1:1'))
+  assert.deepEqual(seen(), ['0:0', '0:1', '1:0', '1:1'])
+  // The record that the seek has skipped holds nothing back.
+  for (const [place, ack] of acks) if (place !== '0:0') ack()
+  await until(async () => (await committed()) === 4)
 })
 
 test('a start waits for the controller mutation quota', async (t) => {

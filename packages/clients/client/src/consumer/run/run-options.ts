@@ -1,4 +1,5 @@
 import { checkOptions } from '../../configuration/other-names.ts'
+import type { TopicPartition } from '../../topic-partition.ts'
 import type { ConsumerRecord } from '../records/consumer-record.ts'
 import type { PartitionRecords } from '../records/consumer-records.ts'
 import { checkIsRetriable } from './retriable.ts'
@@ -146,7 +147,20 @@ export interface ConsumerRun extends AsyncDisposable {
    * handler; `finished` resolves then.
    */
   stop(): Promise<void>
+  /**
+   * @internal Calls `work` between two polls, unless the run ends first. No handler starts until it
+   * has ended. It replaces an earlier `work` that has not begun, and its failure ends the run.
+   */
+  interrupt(work: Interruption): void
 }
+
+/**
+ * `release` does for some partitions what the end of the run does for all. It rejects if a handler
+ * has ended the run.
+ */
+export type Interruption = (
+  release: (partitions: readonly TopicPartition[]) => Promise<void>,
+) => Promise<void>
 
 /**
  * The headers of records in a retry topic and of dead letters. They are specified in

@@ -20,7 +20,7 @@ import { HandlerScopes, isCalledByHandler } from './handler-scope.ts'
 import { WorkSource } from './lane.ts'
 import type { Work, Lane, RunLoad } from './lane.ts'
 import { checkRunOptions } from './run-options.ts'
-import type { ConsumerRun, RecordContext, RunOptions } from './run-options.ts'
+import type { ConsumerRun, Interruption, RecordContext, RunOptions } from './run-options.ts'
 
 export type { ConsumerRun, RunOptions } from './run-options.ts'
 
@@ -46,7 +46,12 @@ export function runConsumer<K, V>(
     // The run ends after the handler that has called this function.
     if (!isCalledByHandler(engine)) await finished
   }
-  return { finished, stop, [Symbol.asyncDispose]: stop }
+  return {
+    finished,
+    stop,
+    interrupt: (work) => runner.interrupt(work),
+    [Symbol.asyncDispose]: stop,
+  }
 }
 
 class Runner<K, V> implements RunningRecords, ReaderQueues {
@@ -68,6 +73,8 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
   #sinceCommit = 0
   #isStopping = false
   #isEnding = false
+  /** Set until it has ended. */
+  #interruption: Interruption | undefined
   #failure: { readonly error: unknown } | undefined
   #idleWaiters: (() => void)[] = []
 
@@ -98,6 +105,11 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
 
   stop(): void {
     this.#isStopping = true
+    this.#engine.wakeup.ring()
+  }
+
+  interrupt(work: Interruption): void {
+    this.#interruption = work
     this.#engine.wakeup.ring()
   }
 
@@ -145,8 +157,14 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     return isCancelled || this.#engine.isClosing || this.#failure !== undefined
   }
 
+  /** Whether no further handler may start. */
+  get #isHalted(): boolean {
+    return this.#isStopping || this.#failure !== undefined || this.#interruption !== undefined
+  }
+
   async #loop(): Promise<void> {
     while (!this.#mustStop) {
+      if (this.#interruption !== undefined) await this.#runInterruption(this.#interruption)
       await this.#handlersInTime()
       // If the queues are full, this only processes rebalances and waits for a handler to end.
       const taken = await this.#engine.collect({
@@ -158,12 +176,23 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
         advance: true,
         timeoutMs: WAIT_MS,
         signal: undefined,
-        isOver: () =>
-          this.#isStopping || this.#failure !== undefined || this.#options.signal?.aborted === true,
+        isOver: () => this.#isHalted || this.#options.signal?.aborted === true,
       })
       for (const fetched of taken) this.#take(fetched)
       for (const source of this.#sources.values()) source.passEmptyOffsets()
     }
+  }
+
+  async #runInterruption(work: Interruption): Promise<void> {
+    await work(async (partitions) => {
+      await this.#leave(partitions)
+      if (this.#failure !== undefined) throw this.#failure.error
+      await this.#engine.commits?.beforeLeaving(this.#engine.settings.defaultApiTimeoutMs)
+      for (const { topic, partition } of partitions)
+        this.#sources.delete(partitionKey(topic, partition))
+    })
+    if (this.#interruption === work) this.#interruption = undefined
+    this.#dispatch()
   }
 
   /**
@@ -241,8 +270,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
         resume()
         continue
       }
-      const lane =
-        this.#isStopping || this.#failure !== undefined ? undefined : this.#runnable.shift()
+      const lane = this.#isHalted ? undefined : this.#runnable.shift()
       // A handler is free, so the loop must look for records.
       if (lane === undefined) return this.#engine.wakeup.ring()
       if (lane.isEmpty || lane.isBusy) continue
@@ -289,9 +317,7 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
           await this.#engine.turn()
           source.busySince.set(lane, clock.monotonicMs())
         }
-        const mustNotStart =
-          this.#isStopping || this.#failure !== undefined || source.state.isPaused
-        if (mustNotStart) break
+        if (this.#isHalted || source.state.isPaused) break
         if (++handled % RECORDS_PER_CHECK !== 0) continue
         if (this.#runnable.length > 0 || this.#resuming.length > 0) break
       }

@@ -17,6 +17,7 @@ import { messageOf, partitionName } from '@samsa/stdx'
 import { Deliveries, ListenerStoppedError } from './deliveries.ts'
 import type { ListenerRuntime } from './deliveries.ts'
 import type { EventDetail } from './events.ts'
+import { givesUpFormerRetries } from './former-retries.ts'
 import type { AnyRecord } from './listener-options.ts'
 
 export type AnyConsumer = Consumer<unknown, unknown>
@@ -41,8 +42,8 @@ const IDLE_CHECK_MS = 250
  */
 export class ConsumerLoop {
   /**
-   * Resolves when the loop is closed. Rejects with a ListenerStoppedError, or if the brokers are too
-   * old for the listener.
+   * Resolves when the loop is closed, or has given up former retry topics. Rejects with a
+   * ListenerStoppedError, or if the brokers are too old for the listener.
    */
   readonly finished: Promise<void>
   /**
@@ -162,6 +163,8 @@ export class ConsumerLoop {
         if (signal.aborted) return
         if (error instanceof ListenerStoppedError) throw error
         if (KafkaClientError.is(error, 'UNSUPPORTED_VERSION')) throw error
+        if (await givesUpFormerRetries(this.#runtime, this.#suffix, error))
+          return await this.close()
         const count = this.failure === undefined ? 0 : (this.#failure?.count ?? 0) + 1
         const failure = (this.#failure = { error, count, untilMs: Infinity })
         const delayMs = backoffMs(count, random, RESTART_BACKOFF)

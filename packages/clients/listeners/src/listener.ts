@@ -206,7 +206,10 @@ export class Listener {
       // The handlers would inherit the transaction of the caller.
       const loop = environment.producers.outside(() => new ConsumerLoop(runtime, suffix))
       this.#loops.push(loop)
-      void loop.finished.catch(async (error: unknown) => await this.#fail(error))
+      void loop.finished.then(
+        () => (this.#loops = this.#loops.filter((other) => other !== loop)),
+        async (error: unknown) => await this.#fail(error),
+      )
     }
     if (settings.idleEventMs !== undefined) this.#watchIdleness(settings.idleEventMs, false)
     this.#emit({ type: 'started' })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { retryHeaders } from '@samsa/client'
 import { until } from '@samsa/waits'
 import { fixture } from './fixture.ts'
 
@@ -61,4 +62,60 @@ test('the waiting retries are handled after a change of attempts', async (t) => 
   await listener.start()
   await app.ready()
   assert.equal(topics().length, 3)
+})
+
+test('former retry topics without the rights on them or their group cause a warning', async (t) => {
+  const former = ['-retry-5', '-retry-6', '-retry-7', '-retry-8']
+  const { kafka, application, lines } = await fixture(t, {
+    topics: ['orders', ...former.map((suffix) => `orders${suffix}`)],
+    config: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': 'true',
+    },
+  })
+  const client = kafka.client()
+  const [admin, producer] = [client.admin(), client.producer()]
+  for (const suffix of former.slice(0, 3)) {
+    const topic = `orders${suffix}`
+    await producer.send({
+      topic,
+      value: '1',
+      headers: [{ key: retryHeaders.group, value: 'shop' }],
+    })
+    ;(
+      await admin.alterConsumerGroupOffsets(`shop${suffix}`, [{ topic, partition: 0, offset: 0 }])
+    ).all()
+  }
+  const only = (
+    operation: 'DESCRIBE' | 'DELETE',
+    resourceType: 'TOPIC' | 'GROUP',
+    resourceName: string,
+  ) =>
+    ({
+      resourceType,
+      resourceName,
+      operation,
+      patternType: 'LITERAL',
+      principal: operation === 'DESCRIBE' ? 'User:ANONYMOUS' : 'User:other',
+      host: '*',
+      permissionType: 'ALLOW',
+    }) as const
+  await admin.createAcls([
+    only('DESCRIBE', 'GROUP', 'shop-retry-5'),
+    only('DESCRIBE', 'TOPIC', 'orders-retry-6'),
+    only('DELETE', 'GROUP', 'shop-retry-7'),
+    only('DELETE', 'GROUP', 'shop-retry-8'),
+  ])
+  await until(async () => (await admin.describeAcls()).length === 4)
+  const app = application()
+  const listener = app.listen({ topics: 'orders', retryTopics: { attempts: 2 } }, () => undefined)
+  await app.start()
+  await app.ready()
+  assert.equal(listener.status().state, 'running')
+  assert.deepEqual(
+    lines
+      .map((line) => /cannot read (\S+), .*(Not authorized|authorization failed)/i.exec(line)?.[1])
+      .sort(),
+    ['orders-retry-5', 'orders-retry-6', 'orders-retry-7'],
+  )
 })

@@ -57,6 +57,8 @@ interface Call {
   readonly retries: number
   /** The retries because of an outage, which do not count as `retries`. */
   readonly outages?: number
+  /** Whether the records are known to be wanted and readable. */
+  readonly isChecked?: boolean
   /** Set if the call has been made and has failed. */
   readonly failed?: { readonly error: unknown } | undefined
 }
@@ -172,7 +174,7 @@ export class Deliveries {
         const count = toolkit.failsAnyRecord(failure.error)
           ? { outages: outages + 1 }
           : { retries: retries + 1 }
-        calls.push({ ...call, ...count, failed: undefined })
+        calls.push({ ...call, ...count, isChecked: false, failed: undefined })
       } else {
         const disposal = this.#dispose(call, failure, action)
         await (run.keep?.(disposal) ?? disposal)
@@ -191,7 +193,7 @@ export class Deliveries {
     const context = manual ?? new Context(this.#source, topic, attempt)
     let given = call
     const handle = async (): Promise<void> => {
-      const records = this.#wanted(call.records)
+      const records = call.isChecked === true ? call.records : this.#wanted(call.records)
       // What the handler has not seen must not become a dead letter.
       if (records.length > 0) given = { ...call, records }
       await this.#handle(this.#runtime.handler, [...records], context)
@@ -293,12 +295,13 @@ export class Deliveries {
     const named = toolkit.findCause(error, BatchFailedError)
     const index = call.records.findIndex(({ offset }) => offset === named?.record.offset)
     if (named === undefined || index < 0) return [{ ...call, failed: { error } }]
-    const isUndone =
-      named instanceof UnreadRecordError || this.#runtime.settings.transactional === true
+    const isUnread = named instanceof UnreadRecordError
+    const isUndone = isUnread || this.#runtime.settings.transactional === true
     return [
       ...(isUndone ? [slice(call, 0, index)] : []),
       { ...slice(call, index, index + 1), failed: { error: named.cause } },
-      { ...slice(call, index + 1), retries: 0 },
+      // A check after each failure would deserialize all the rest again.
+      { ...slice(call, index + 1), retries: 0, isChecked: !isUnread },
     ]
   }
 

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { test } from 'node:test'
 import { z } from 'zod'
-import { fixture } from './fixture.ts'
+import { BatchFailedError } from '../src/index.ts'
+import { fixture, numbers } from './fixture.ts'
 
 const schema = z.object({ id: z.string().default(randomUUID), cents: z.number() })
 
@@ -21,6 +22,36 @@ for (const batch of [false, true])
     await kafka.groups.caughtUp('shop', 'orders')
     assert.match([...seen].join(), /^450 [-\da-f]{36}$/)
   })
+
+test('after a failure in a batch, only the records that were read are deserialized again', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await kafka.produce('orders', numbers(30))
+  let reads = 0
+  const valueDeserializer = () => ({ number: ++reads, isChanged: false })
+  const app = application()
+  let changed = 0
+  app.listen(
+    {
+      topics: 'orders',
+      batch: true,
+      retries: 0,
+      consumer: { valueDeserializer },
+      filter: ({ value }) => value !== null,
+      onError: () => 'skip' as const,
+    },
+    (records) => {
+      for (const { value } of records.slice(0, 2) as { value: { isChanged: boolean } }[]) {
+        if (value.isChanged) changed++
+        value.isChanged = true
+      }
+      throw new BatchFailedError(records[0] ?? { offset: -1 }, new Error('bad'))
+    },
+  )
+  await app.start()
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.equal(changed, 0)
+  assert.ok(reads <= 3 * 30, `${reads} reads`)
+})
 
 test('requests with one object have the values that it had', async (t) => {
   const { application } = await fixture(t, { topics: ['orders', 'replies'] })

@@ -14,6 +14,8 @@ export interface RecordOrigin<K, V> {
   /** Without a deserializer, key and value are the bytes. */
   readonly keyDeserializer: Deserializer<K> | undefined
   readonly valueDeserializer: Deserializer<V> | undefined
+  /** Only in the copy with which a record is read again: the origin that it had at first. */
+  readonly fetched?: RecordOrigin<K, V>
 }
 
 export interface PlainRecord<K, V> {
@@ -38,7 +40,7 @@ const INSPECT = Symbol.for('nodejs.util.inspect.custom')
  */
 export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
   readonly offset: number
-  readonly #origin: RecordOrigin<K, V>
+  #origin: RecordOrigin<K, V>
   readonly #timestampDelta: number
   readonly #keyAt: number
   readonly #keyLength: number
@@ -166,13 +168,18 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
 
   /** @internal See {@link reread}. */
   static reread<K, V>(record: ConsumerRecord<K, V>): void {
-    const { keyDeserializer, valueDeserializer } = record.#origin
-    record.#cachedKey = pristine(record.#cachedKey, () =>
-      record.#read(record.keyBytes, keyDeserializer, 'key'),
-    )
-    record.#cachedValue = pristine(record.#cachedValue, () =>
-      record.#read(record.valueBytes, valueDeserializer, 'value'),
-    )
+    const [key, value] = [record.#cachedKey, record.#cachedValue]
+    const { fetched = record.#origin } = record.#origin
+    if (isMutable(key)) {
+      const keyDeserializer = pristine(key, fetched.keyDeserializer)
+      record.#origin = { ...record.#origin, fetched, keyDeserializer }
+      record.#cachedKey = undefined
+    }
+    if (isMutable(value)) {
+      const valueDeserializer = pristine(value, fetched.valueDeserializer)
+      record.#origin = { ...record.#origin, fetched, valueDeserializer }
+      record.#cachedValue = undefined
+    }
   }
 
   #read(bytes: Buffer | null, deserializer: Deserializer<K>, part: 'key'): K
@@ -196,20 +203,33 @@ export class ConsumerRecord<K = Buffer | null, V = Buffer | null> {
   }
 }
 
-/** Before the record is delivered again: undoes what a handler has changed in its key or value. */
+/**
+ * Before the record is delivered again: undoes what a handler has changed in its key or value. They
+ * are deserialized when they are next read.
+ */
 export function reread(record: ConsumerRecord<unknown, unknown>): void {
   ConsumerRecord.reread(record)
 }
 
+function isMutable<T>(part: T | undefined): part is T & object {
+  return typeof part === 'object' && part !== null
+}
+
 /** A default that a validator has computed, such as an id, stays the same. */
-function pristine<T>(used: T | undefined, read: () => T): T | undefined {
-  if (typeof used !== 'object' || used === null) return used
-  try {
-    const defaults = printDefaults(used)
-    return defaults === undefined ? read() : (restoreDefaults(read(), defaults) as T)
-  } catch {
-    // What the deserializer had loaded may have expired. That must not make a dead letter.
-    return used
+function pristine<T>(
+  used: T & object,
+  read: Deserializer<T> | undefined,
+): Deserializer<T> | undefined {
+  if (read === undefined) return undefined
+  return (bytes, context) => {
+    try {
+      const defaults = printDefaults(used)
+      const value = read(bytes, context)
+      return defaults === undefined ? value : (restoreDefaults(value, defaults) as T)
+    } catch {
+      // What the deserializer had loaded may have expired. That must not make a dead letter.
+      return used
+    }
   }
 }
 

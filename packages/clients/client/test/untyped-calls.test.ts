@@ -160,3 +160,35 @@ type OptionName<T> = T extends object
   : never
 // This does not compile if an admin call has an option that would cause the warning.
 void ((name: OptionName<Argument<Admin[keyof Admin]>>): (typeof OPTION_NAMES)[number] => name)
+
+test('an unknown field of a record causes a warning, unless the record was consumed', async () => {
+  const warnings: string[] = []
+  const logger = untyped({ warn: (message: string) => void warnings.push(message) })
+  await using logged = new Kafka({ bootstrapServers: broker.bootstrapServers, logger })
+  const record = { ...place, value: 'v' }
+  const producer = logged.producer()
+  await producer.send(untyped({ ...record, header: undefined }))
+  const consumer = logged.consumer()
+  consumer.assign([{ ...place, offset: 0 }])
+  for await (const consumed of consumer.records()) {
+    await producer.sendAll([consumed, { ...consumed.toJSON(), value: 'changed' }])
+    break
+  }
+  assert.equal(warnings.length, 0)
+  await producer.send(untyped({ ...record, header: [] }))
+  await producer.send(untyped({ ...record, second: 1 }))
+  await logged.producer().send(untyped({ ...record, partitionKey: 'k' }))
+  await logged.producer().sendBatch('t', untyped([{ value: 'v', Key: 'k' }]))
+  const enqueuing = logged.producer()
+  await enqueuing.prepare('t')
+  enqueuing.enqueue(untyped({ ...record, ttl: 5 }))
+  assert.deepEqual(
+    warnings.map((warning) => warning.split('unknown field ')[1]),
+    [
+      "'header' of a record: did you mean 'headers'?",
+      "'partitionKey' of a record: did you mean 'key'?",
+      "'Key' of a record: did you mean 'key'?",
+      "'ttl' of a record: expected topic, partition, key, value, headers, timestampMs",
+    ],
+  )
+})

@@ -40,6 +40,7 @@ import {
   topicOf,
 } from './records/record-checks.ts'
 import { RecordSerializers } from './records/record-serializers.ts'
+import { UnknownFields } from './records/unknown-fields.ts'
 import { RoomQueue } from './batches/room-queue.ts'
 import type { Sender } from './sender.ts'
 import { BatchCall, RecordCall } from './calls/send-call.ts'
@@ -126,6 +127,7 @@ export class Producer<K = Data, V = Data> {
       serializers: this.#serializers,
       serializerRetries: new SerializerRetries(cluster),
       appender: this.#appender,
+      unknownFields: new UnknownFields(cluster),
     }
     this.#queue = new SendQueue(cluster, this.#context, {
       maxBlockMs: values.maxBlockMs,
@@ -178,6 +180,7 @@ export class Producer<K = Data, V = Data> {
     return new Promise((resolve, reject) => {
       try {
         checkRecord(record)
+        this.#context.unknownFields.check(record)
         const timestampMs = record.timestampMs ?? this.#cluster.world.clock.nowMs()
         const key = toBytes(record.key, 'key')
         const value = toBytes(record.value, 'value')
@@ -270,6 +273,7 @@ export class Producer<K = Data, V = Data> {
     try {
       if (this.#phase !== 'open') throw new Error(CLOSED)
       checkSend('enqueue', record, Infinity)
+      this.#context.unknownFields.checkFirstOfTopic(record)
       if (!this.#room.isFree) this.#queue.admit(record.topic)
       const topic = this.#topics.get(record.topic)
       if (topic === undefined)
@@ -586,6 +590,7 @@ export class Producer<K = Data, V = Data> {
     let outcome: Promise<RecordMetadata>
     try {
       checkSend('send', record, this.#checkedBytes)
+      this.#context.unknownFields.check(record)
       options.signal?.throwIfAborted()
       this.#queue.admit(record.topic)
       const call = new RecordCall(this.#context, record)

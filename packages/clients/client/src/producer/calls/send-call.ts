@@ -11,6 +11,7 @@ import type { BatchRecord, OutgoingHeader, ProducerRecord } from '../records/out
 import { checkPartition, checkRecord } from '../records/record-checks.ts'
 import type { RecordMetadata } from '../records/record-metadata.ts'
 import type { RecordSerializers, SerializedRecord } from '../records/record-serializers.ts'
+import type { UnknownFields } from '../records/unknown-fields.ts'
 import { estimateBytes } from './record-size.ts'
 import type { SerializerRetries } from './serializer-retries.ts'
 
@@ -21,6 +22,7 @@ export interface CallContext {
   readonly serializers: RecordSerializers
   readonly serializerRetries: SerializerRetries
   readonly appender: RecordAppender
+  readonly unknownFields: UnknownFields
 }
 
 /** What a call waits for. The promise is that of a serializer. */
@@ -184,6 +186,8 @@ export class BatchCall extends SendCall {
         turn = appender.turn(topic, true)
       }
       if (this.#largestPartition === undefined) checkRecord(record)
+      // A check of each record would slow the batch down.
+      if (this.placed === 0) this.context.unknownFields.check(record)
       const timestampMs = record.timestampMs ?? nowMs
       if (serializers.isUsed) {
         const made = this.serialize(record)

@@ -46,6 +46,11 @@ export interface ApplicationOptions<Topics extends TopicMap = TopicMap> {
    * its own prefix, and should keep it when it restarts.
    */
   readonly transactionalIdPrefix?: string | undefined
+  /**
+   * How many calls of `template.transaction` may be open at once; 100 by default. Further ones wait
+   * for up to `max.block.ms`. The transactions of listeners do not count.
+   */
+  readonly maxOpenTransactions?: number | undefined
   /** The topic on which `template.request` receives replies. Instances may share it. */
   readonly replyTopic?: string | undefined
   /** Other names for the headers of requests and replies, for the template and all listeners. */
@@ -67,6 +72,7 @@ export const applicationOptionNames: readonly (keyof ApplicationOptions)[] = [
   'topics',
   'createTopics',
   'transactionalIdPrefix',
+  'maxOpenTransactions',
   'replyTopic',
   'replyHeaders',
   'startTimeoutMs',

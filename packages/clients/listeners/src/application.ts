@@ -86,7 +86,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
         kafka,
         clock,
         { ...producer, keySerializer, valueSerializer },
-        options.transactionalIdPrefix,
+        options,
       ),
       topics: new TopicSetup(this.admin, options.createTopics ?? true, logger),
       headerNames,

@@ -4,8 +4,12 @@ import type { Admin, Kafka, Producer, ProducerConfig } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 import type { Clock } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
+import type { ApplicationOptions } from './application-options.ts'
+import { TransactionLimit } from './transaction-limit.ts'
 
 export type AnyProducer = Producer<unknown, unknown>
+
+type PoolOptions = Pick<ApplicationOptions, 'transactionalIdPrefix' | 'maxOpenTransactions'>
 
 interface Slot {
   producer: AnyProducer | undefined
@@ -51,6 +55,8 @@ export class TransactionTimeoutError extends Error {
  */
 export class Producers {
   readonly plain: AnyProducer
+  /** For the template. Listeners have their `concurrency`, and must not wait for their callers. */
+  readonly limit: TransactionLimit
   readonly #kafka: Kafka
   readonly #clock: Clock
   readonly #config: ProducerConfig<unknown, unknown>
@@ -68,7 +74,7 @@ export class Producers {
     kafka: Kafka,
     clock: Clock,
     config: ProducerConfig<unknown, unknown>,
-    transactionalIdPrefix: string | undefined,
+    { transactionalIdPrefix, maxOpenTransactions = MAX_OPEN_TRANSACTIONS }: PoolOptions,
   ) {
     if ((config.transactionalId ?? config['transactional.id']) !== undefined)
       throw new TypeError(
@@ -79,6 +85,7 @@ export class Producers {
     this.#config = config
     this.#prefix = transactionalIdPrefix
     this.plain = kafka.producer(config)
+    this.limit = new TransactionLimit(clock, maxOpenTransactions, this.plain.maxBlockMs)
   }
 
   get allowsTransactions(): boolean {
@@ -200,6 +207,7 @@ export class Producers {
 
   async close(timeoutMs: number): Promise<void> {
     this.#isClosed = true
+    this.limit.close()
     try {
       await Promise.all(
         [{ producer: this.plain }, ...this.#pool].map(
@@ -268,6 +276,7 @@ const ABORTED = 'The transaction of this call has been aborted'
 const ABORT_TIMEOUT_MS = 5000
 /** Brokers forget an unused transactional id, by default after a week. Its producer then fails. */
 const MAX_AGE_MS = 3_600_000
+const MAX_OPEN_TRANSACTIONS = 100
 const MOST_FENCED_IDS = 32
 /**
  * A send fails with one of these if the transaction has timed out, for example while a broker was

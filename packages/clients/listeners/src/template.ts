@@ -71,11 +71,13 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
 
   /**
    * Commits when `work` resolves, aborts when it rejects. Within a transaction, `work` becomes part
-   * of that one, and its failure aborts both. Needs `transactionalIdPrefix`.
+   * of that one, and its failure aborts both. Needs `transactionalIdPrefix`. Beyond
+   * `maxOpenTransactions` it waits, and rejects with a KafkaTimeoutError after `max.block.ms`.
    */
   async transaction<T>(work: () => T | Promise<T>): Promise<T> {
     const { producers } = this.#environment
-    return await (producers.isInTransaction ? producers.nest(work) : producers.transaction(work))
+    if (producers.isInTransaction) return await producers.nest(work)
+    return await producers.limit.run(() => producers.transaction(work))
   }
 
   /** Adds the offsets of a consumer that is not a listener's to the current transaction. */

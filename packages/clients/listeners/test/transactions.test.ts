@@ -215,3 +215,25 @@ test('a handler that keeps outlasting its transaction fails with its own records
   assert.match(JSON.stringify(dead?.headers), /longer than transaction.timeout.ms \(20000\)/)
   assert.deepEqual(await visible(kafka, 'out'), ['[2]'])
 })
+
+test('transactions beyond maxOpenTransactions wait for a producer, in order', async (t) => {
+  const { application } = await fixture(t)
+  const app = application({ transactionalIdPrefix: 'a-', maxOpenTransactions: 2 })
+  const begun: string[] = []
+  const outcomes = await Promise.allSettled(
+    numbers(6).map((value) =>
+      app.template.transaction(async () => {
+        begun.push(value)
+        await app.template.send({ topic: 'orders', value })
+        if (value === '2') throw new Error('abort')
+      }),
+    ),
+  )
+  assert.equal(outcomes.filter(({ status }) => status === 'fulfilled').length, 5)
+  assert.deepEqual(
+    begun.filter((value) => value > '1'),
+    ['2', '3', '4', '5'],
+  )
+  assert.equal((await app.admin.listTransactions()).length, 2)
+  assert.throws(() => application({ maxOpenTransactions: 0 }), /maxOpenTransactions must be/)
+})

@@ -59,6 +59,8 @@ import type { Transaction } from './transaction-run.ts'
 export class Producer<K = Data, V = Data> {
   /** @internal `transaction.timeout.ms`, wherever it was set. */
   readonly transactionTimeoutMs: number
+  /** @internal `max.block.ms`, wherever it was set. */
+  readonly maxBlockMs: number
   readonly #cluster: Cluster
   readonly #closed: (() => Promise<void>) | undefined
   readonly #topics: ProducerTopics
@@ -70,7 +72,6 @@ export class Producer<K = Data, V = Data> {
   readonly #serializers: RecordSerializers
   readonly #room: RoomQueue
   readonly #maxRequestBytes: number
-  readonly #maxBlockMs: number
   readonly #context: CallContext
   readonly #queue: SendQueue
   readonly #incomplete = new IncompleteBatches()
@@ -99,7 +100,7 @@ export class Producer<K = Data, V = Data> {
     const settings = producerSettings(values, given)
     this.#cluster = cluster
     this.#closed = closed
-    this.#maxBlockMs = values.maxBlockMs
+    this.maxBlockMs = values.maxBlockMs
     this.transactionTimeoutMs = values.transactionTimeoutMs
     if (values.enableMetricsPush) cluster.metricsPusher.add(() => this.metrics())
     this.#maxRequestBytes = values.maxRequestSize
@@ -571,7 +572,7 @@ export class Producer<K = Data, V = Data> {
     return this.#transactions
   }
 
-  #deadline({ timeoutMs = this.#maxBlockMs, signal }: OperationOptions): Deadline {
+  #deadline({ timeoutMs = this.maxBlockMs, signal }: OperationOptions): Deadline {
     return new Deadline(this.#context.clock, { timeoutMs, signal })
   }
 

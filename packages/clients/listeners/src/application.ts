@@ -53,6 +53,8 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
   #closing: Promise<void> | undefined
   /** Whether `stop` was called after `start`. */
   #isStopped = false
+  /** The last failure that the start has waited out, also within the start of a listener. */
+  #obstacle: unknown
 
   /** Throws a TypeError or a ConfigError if an option is invalid. */
   constructor(options: ApplicationOptions<Topics>) {
@@ -92,6 +94,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       headerNames,
       shutdownTimeoutMs: options.shutdownTimeoutMs ?? 10_000,
       closed: this.#closed.signal,
+      waitForCluster: (step) => this.#waitForCluster(step),
       emit: (event) => this.#emit(event),
     }
     this.#inbox =
@@ -199,6 +202,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
    */
   async start(): Promise<void> {
     this.#isStopped = false
+    this.#obstacle = undefined
     try {
       await this.#waitForCluster(() => this.#start())
     } catch (error) {
@@ -290,22 +294,25 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
     )
   }
 
-  async #waitForCluster(step: () => Promise<void>): Promise<void> {
+  async #waitForCluster(step: () => Promise<unknown>): Promise<void> {
     const { clock, random, logger } = this.#environment
     const { startTimeoutMs: timeoutMs = START_TIMEOUT_MS } = this.#options
     const { signal } = this.#closed
     const deadline = new toolkit.Deadline(clock, { timeoutMs, signal })
-    let failure: unknown
     const policy: RetryPolicy = {
       signal,
       isRetriable: (error) => (toolkit.isOutage(error) || isOverQuota(error)) && !deadline.isOver,
-      onRetry(error) {
-        failure = error
+      onRetry: (error) => {
+        this.#obstacle = error
         logger.warn(`The application cannot start yet, and tries again: ${messageOf(error)}`)
       },
     }
     const attempts = retry({ clock, random }, policy, step)
-    await deadline.race('the start of the application (startTimeoutMs)', attempts, () => failure)
+    await deadline.race(
+      'the start of the application (startTimeoutMs)',
+      attempts,
+      () => this.#obstacle,
+    )
   }
 
   async #close(): Promise<void> {

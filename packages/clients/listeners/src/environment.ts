@@ -21,5 +21,7 @@ export interface Environment {
   readonly shutdownTimeoutMs: number
   /** Aborted when the application begins to close. */
   readonly closed: AbortSignal
+  /** Repeats `step` while the cluster is away or a quota delays it, for up to `startTimeoutMs`. */
+  waitForCluster(step: () => Promise<unknown>): Promise<void>
   emit(event: ListenerEvent): void
 }

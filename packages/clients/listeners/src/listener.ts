@@ -192,11 +192,13 @@ export class Listener {
     const { environment, settings, policy } = this.#runtime
     const suffixes = [...new Set(policy.rounds.map(({ suffix }) => suffix))]
     await Promise.all(this.#ended.map(async (loop) => await loop.close()))
-    await Promise.all(
-      settings.topicNames.flatMap((topic) =>
-        suffixes.map((suffix) => environment.topics.ensure(topic + suffix, topic)),
-      ),
-    )
+    const createRetryTopics = (): Promise<unknown> =>
+      Promise.all(
+        settings.topicNames.flatMap((topic) =>
+          suffixes.map((suffix) => environment.topics.ensure(topic + suffix, topic)),
+        ),
+      )
+    if (suffixes.length > 0) await environment.waitForCluster(createRetryTopics)
     const former = await findFormerRetries(this.#runtime)
     if (!isWanted()) return
     this.#failure = undefined

@@ -83,9 +83,11 @@ test('a start waits for the controller mutation quota', async (t) => {
     client: { bootstrapServers: kafka.bootstrapServers, ...timeouts },
     topics: [
       { name: 'bills', partitions: 14 },
-      { name: 'invoices', partitions: 2 },
+      { name: 'invoices', partitions: 3 },
     ],
   })
   await app.start()
-  assert.equal((await admin.describeTopics(['invoices'])).one('invoices').partitions.length, 2)
+  assert.equal((await admin.describeTopics(['invoices'])).one('invoices').partitions.length, 3)
+  // So does the start of a single listener, for its retry topic.
+  await app.listen({ topics: 'invoices', retryTopics: { attempts: 2 } }, () => undefined).start()
 })

@@ -241,7 +241,8 @@ export class ConsumerLoop {
     this.#run = consumer.run(options)
     this.#scheduleSeeks()
     await this.#run.finished
-    if (!this.#closing.signal.aborted) throw new Error('Its consumer was closed by its Kafka client')
+    if (!this.#closing.signal.aborted)
+      throw new Error('Its consumer was closed by its Kafka client')
   }
 
   #scheduleSeeks(): void {

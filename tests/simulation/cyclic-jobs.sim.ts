@@ -3,5 +3,5 @@ import { planJob } from '../e2e/random-jobs/job.ts'
 import { jobScenario } from './random-jobs.sim.ts'
 
 export const scenario = jobScenario('cyclic-jobs', (seed, nowMs) =>
-  planJob(seed, nowMs, { hasStages: true }),
+  planJob(seed, nowMs, 'hasStages'),
 )

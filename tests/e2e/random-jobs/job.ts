@@ -1,4 +1,5 @@
 // All that a seed decides before anything runs.
+import assert from 'node:assert/strict'
 import { Prng } from '@samsa/stdx'
 import { StreamsBuilder } from '@samsa/streams'
 import type { StreamsConfig, Topology } from '@samsa/streams'
@@ -10,6 +11,7 @@ import type { Input } from '../../../packages/analytics/streaming-sql/test/rando
 import { Queries } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
 import type { RandomQuery } from '../../../packages/analytics/streaming-sql/test/random-queries/queries.ts'
 import { Flow } from '../../../packages/clients/streams/src/watermarks/flow.ts'
+import { missingRepartitions } from '../../../packages/clients/streams/src/watermarks/missing-repartitions.ts'
 import { Topologies } from './topologies.ts'
 import type { TopologyOptions } from './topologies.ts'
 
@@ -46,13 +48,14 @@ export interface Job {
 
 /**
  * Eight seeds in a row have each mode in SQL and in the DSL, and 24 with each number of servers.
- * `hasStages` asks for a topology in which a task waits for its own results, which few have.
+ * `wanted` asks for a kind of topology that few have: one in which a task waits for its own results,
+ * or one that has needed the repartitions of a warning.
  */
-export function planJob(seed: number, nowMs: number, { hasStages = false } = {}): Job {
+export function planJob(seed: number, nowMs: number, wanted?: 'hasStages' | 'followsWarning'): Job {
   const random = new Prng(seed)
   const id = `J${seed}`
-  const isSql = !hasStages && seed % 8 < 4
-  const isLarge = !hasStages && seed >= FIRST_LARGE_SEED
+  const isSql = wanted === undefined && seed % 8 < 4
+  const isLarge = wanted === undefined && seed >= FIRST_LARGE_SEED
   const disorderMs = random.pick([0, 0, 0, 3000, 15_000])
   const common = random.between(1, 8)
   // The DSL only joins topics that have the same number of partitions.
@@ -69,12 +72,12 @@ export function planJob(seed: number, nowMs: number, { hasStages = false } = {})
     disorderMs,
   })
   const names = Array.from(
-    { length: isLarge || hasStages ? 3 : 1 },
+    { length: isLarge || wanted !== undefined ? 3 : 1 },
     (_, index) => `${id}_Q${index}`,
   )
   const nextTopology = () => planTopology(random.uint32(), names, id, disorderMs)
   let dsl = isSql ? undefined : nextTopology()
-  if (hasStages) while (dsl?.hasStages !== true) dsl = nextTopology()
+  if (wanted !== undefined) while (dsl?.[wanted] !== true) dsl = nextTopology()
   const queries =
     dsl?.queries ??
     names.map((name) => ({
@@ -107,21 +110,26 @@ export function planJob(seed: number, nowMs: number, { hasStages = false } = {})
   }
 }
 
+/** If Streams would warn that the topology depends on timing, this follows the warning. */
 function planTopology(seed: number, names: readonly string[], id: string, disorderMs: number) {
-  const build = (remedies: Pick<TopologyOptions, 'hasHistory' | 'isolatesInputs'>) => {
+  const build = (hasHistory: boolean, repartitioned?: TopologyOptions['repartitioned']) => {
     const builder = new StreamsBuilder()
-    const topologies = new Topologies(new Prng(seed), builder, { id, disorderMs, ...remedies })
+    const options = { id, disorderMs, hasHistory, repartitioned }
+    const topologies = new Topologies(new Prng(seed), builder, options)
     const queries = names.map((name) => ({ name, ...topologies.add(name) }))
     const topology = builder.build()
     return { queries, topology, holdsResults: topologies.holdsResults, ...findCycles(topology) }
   }
-  const { holdsResults } = build({ hasHistory: false, isolatesInputs: false })
-  const hasHistory = disorderMs > 0 || holdsResults
-  const plain = build({ hasHistory, isolatesInputs: false })
-  return plain.warns ? build({ hasHistory, isolatesInputs: true }) : plain
+  const hasHistory = disorderMs > 0 || build(false).holdsResults
+  const plain = build(hasHistory)
+  if (!plain.warns) return { ...plain, followsWarning: false }
+  const { subtopologies } = build(hasHistory, []).topology.plan('cycles', {})
+  const inputs = missingRepartitions(subtopologies).map(({ from }) => from)
+  const changed = build(hasHistory, inputs)
+  assert.ok(!changed.warns, `the warning stays with repartitions after ${inputs.join(', ')}`)
+  return { ...changed, followsWarning: true }
 }
 
-/** Streams `warns` of a topology that depends on timing, unless its inputs are repartitioned. */
 function findCycles(topology: Topology): { warns: boolean; hasStages: boolean } {
   const plan = topology.plan('cycles', {})
   const { stages } = new Flow(plan, { watermarks: 'auto', watermarkDelayedTopics: [] })

@@ -23,8 +23,11 @@ export interface TopologyOptions {
   readonly disorderMs: number
   /** Whether T3 is versioned. */
   readonly hasHistory: boolean
-  /** Gives each use of a source its own repartition topic, so that no join is on a cycle. */
-  readonly isolatesInputs: boolean
+  /**
+   * If set, each stream and table ends in a step named `input-N`. Those that are listed get the
+   * repartition that the warning of Streams asks for.
+   */
+  readonly repartitioned: readonly string[] | undefined
 }
 
 interface SourceValue {
@@ -80,6 +83,7 @@ export class Topologies {
   readonly #tables = new Map<string, Table>()
   #global: GlobalKTable<number, SourceValue> | undefined
   #names = 0
+  #inputs = 0
 
   constructor(random: Prng, builder: StreamsBuilder, options: TopologyOptions) {
     this.#random = random
@@ -105,6 +109,17 @@ export class Topologies {
   }
 
   #stream(depth: number): Stream {
+    const stream = this.#anyStream(depth)
+    const { repartitioned } = this.#options
+    if (repartitioned === undefined) return stream
+    const name = `input-${this.#inputs++}`
+    const flow = stream.flow.peek(() => {}, { name })
+    if (!repartitioned.includes(name)) return { ...stream, flow }
+    const moved = flow.repartition({ ...STREAM_SERDES, keepsNullKeys: true })
+    return { ...stream, flow: moved, ours: `${stream.ours}.repartition()` }
+  }
+
+  #anyStream(depth: number): Stream {
     const random = this.#random
     const stream = depth === 0 ? this.#sourceStream() : this.#derivedStream(depth - 1)
     if (random.chance(0.5)) return stream
@@ -115,17 +130,12 @@ export class Topologies {
     }
   }
 
-  #records(name: string) {
-    const serdes = { ...STREAM_SERDES, value: Serdes.json<SourceValue | null>() }
-    const records = this.#builder.stream(`${this.#options.id}_${name}`, serdes)
-    return this.#options.isolatesInputs ? records.repartition({ keepsNullKeys: true }) : records
-  }
-
   #sourceStream(): Stream {
     const name = this.#random.pick(['S1', 'S2'])
-    const flow = this.#records(name).flatMapValues((given) =>
-      given === null ? [] : [toItem(given)],
-    )
+    const serdes = { ...STREAM_SERDES, value: Serdes.json<SourceValue | null>() }
+    const flow = this.#builder
+      .stream(`${this.#options.id}_${name}`, serdes)
+      .flatMapValues((given) => (given === null ? [] : [toItem(given)]))
     return { flow, ours: name, duckdb: `SELECT ${ITEM} FROM ${name}` }
   }
 
@@ -173,7 +183,7 @@ export class Topologies {
     const random = this.#random
     const type = random.pick(['join', 'leftJoin'] as const)
     const isTemporal = random.chance(0.5)
-    const right = isTemporal ? this.#sourceTable('T3') : this.#isolated(this.#table(depth, true))
+    const right = isTemporal ? this.#asInput(this.#sourceTable('T3')) : this.#table(depth, true)
     const rows = isTemporal ? `SELECT ${ITEM}, UNTIL FROM T3_VERSIONS` : right.duckdb
     return {
       flow: left.flow[type as 'leftJoin'](right.flow, joiner, STREAM_SERDES),
@@ -200,13 +210,23 @@ export class Topologies {
     }
   }
 
-  #isolated(table: Table): Table {
-    if (!this.#options.isolatesInputs || !table.ours.includes('foreignKey')) return table
-    return { ...table, flow: table.flow.toStream().repartition(SERDES).toTable(SERDES) }
-  }
-
   /** A table `isEarly` if it is complete before the streams begin. */
   #table(depth: number, isEarly: boolean): Table {
+    return this.#asInput(this.#anyTable(depth, isEarly))
+  }
+
+  #asInput(table: Table): Table {
+    const { repartitioned } = this.#options
+    if (repartitioned === undefined) return table
+    const name = `input-${this.#inputs++}`
+    const flow = table.flow.mapValues((item) => item, { name })
+    if (!repartitioned.includes(name)) return { ...table, flow }
+    const stored = { ...SERDES, ...this.#historyOf(table.ours) }
+    const copy = flow.toStream().repartition(SERDES).toTable(stored)
+    return { ...table, flow: copy, ours: `${table.ours}.toStream().repartition().toTable()` }
+  }
+
+  #anyTable(depth: number, isEarly: boolean): Table {
     const random = this.#random
     if (depth === 0) return this.#sourceTable(`T${random.between(1, isEarly ? 2 : 3)}`)
     if (!isEarly && random.chance(0.3)) return this.#totals(depth - 1)
@@ -240,19 +260,21 @@ export class Topologies {
   }
 
   /** Records that are out of order, or that an outer join has held, need the history of T3. */
-  #sourceTable(name: string): Table {
-    const { id, isolatesInputs, hasHistory } = this.#options
-    const known = this.#tables.get(name)
-    if (known !== undefined && !isolatesInputs) return known
+  #historyOf(name: string) {
     const history = { store: `history-${this.#names++}`, historyRetentionMs: 86_400_000 }
-    const stored = {
+    return name === 'T3' && this.#options.hasHistory ? history : {}
+  }
+
+  #sourceTable(name: string): Table {
+    const { id, repartitioned } = this.#options
+    const known = this.#tables.get(name)
+    if (known !== undefined) return known
+    const rows = this.#builder.table(`${id}_${name}`, {
       key,
       value: Serdes.json<SourceValue>(),
-      ...(name === 'T3' && hasHistory && history),
-    }
-    const rows = isolatesInputs
-      ? this.#records(name).toTable(stored)
-      : this.#builder.table(`${id}_${name}`, stored)
+      ...this.#historyOf(name),
+      ...(repartitioned !== undefined && { caching: false }),
+    })
     const table = {
       flow: rows.mapValues(toItem),
       ours: name,

@@ -386,10 +386,11 @@ simulated(
   async (cluster) => {
     const define = (builder: StreamsBuilder) => {
       const stream = builder.stream('in')
-      return stream.merge(stream.repartition({ name: 'again' }))
+      return stream.merge(stream.repartition({ name: 'again' }), { name: 'both' })
     }
     await using _ = await cluster.start(countWindows(define))
-    assert.match(cluster.log.join('\n'), /cannot wait.*app-again-repartition/)
+    const warning = /cannot wait.*input that both gets from KSTREAM-SOURCE-0+\..*app-again-repart/
+    assert.match(cluster.log.join('\n'), warning)
   },
 )
 

@@ -59,7 +59,11 @@ export interface ProcessorNode {
   readonly kind: 'processor'
   readonly name: string
   readonly children: readonly string[]
-  readonly create: ((context: OperatorContext) => Processor) & { readonly timing?: Timing }
+  readonly create: ((context: OperatorContext) => Processor) & {
+    readonly timing?: Timing
+    /** For a `lookup`, the name of the table's node. */
+    readonly table?: string
+  }
   readonly stores: readonly string[]
 }
 

@@ -24,7 +24,7 @@ export class PlanGraph {
     for (const subtopology of subtopologies)
       for (const source of sourcesOf(subtopology)) {
         this.#homes.set(source, subtopology)
-        this.#paths.set(source, pathFrom(source, subtopology))
+        this.#paths.set(source, this.#pathFrom(source, subtopology))
         if (source.isInternal === true && !(source.topics instanceof RegExp))
           for (const topic of source.topics) this.#readers.set(topic, source)
       }
@@ -39,6 +39,10 @@ export class PlanGraph {
     return present(this.#paths.get(source), source.name)
   }
 
+  childrenOf(node: TopologyNode): TopologyNode[] {
+    return node.kind === 'sink' ? [] : node.children.flatMap((name) => this.#byName.get(name) ?? [])
+  }
+
   readerOf(repartitionTopic: unknown): SourceNode | undefined {
     return this.#readers.get(repartitionTopic)
   }
@@ -51,9 +55,7 @@ export class PlanGraph {
   /** The nodes that get the results of these, also through repartition topics. */
   after(origins: readonly TopologyNode[]): TopologyNode[] {
     const next = (node: TopologyNode): TopologyNode[] =>
-      node.kind === 'sink'
-        ? this.readersOf([node])
-        : node.children.flatMap((name) => this.#byName.get(name) ?? [])
+      node.kind === 'sink' ? this.readersOf([node]) : this.childrenOf(node)
     return reachable(origins.flatMap(next), next)
   }
 
@@ -80,6 +82,11 @@ export class PlanGraph {
       .flatMap(storesOf)
       .some((store) => this.#timedStores.includes(store))
   }
+
+  #pathFrom(source: SourceNode, { nodes }: Subtopology): TopologyNode[] {
+    const reached = new Set(reachable<TopologyNode>([source], (node) => this.childrenOf(node)))
+    return nodes.filter((node) => reached.has(node))
+  }
 }
 
 /** These items, and all that repeated steps of `next` lead to. */
@@ -87,14 +94,6 @@ export function reachable<T>(first: readonly T[], next: (item: T) => readonly T[
   const found = new Set(first)
   for (const item of found) for (const later of next(item)) found.add(later)
   return [...found]
-}
-
-function pathFrom(source: SourceNode, { nodes }: Subtopology): TopologyNode[] {
-  const names = new Set([source.name])
-  for (const node of nodes)
-    if (names.has(node.name) && node.kind !== 'sink')
-      for (const child of node.children) names.add(child)
-  return nodes.filter(({ name }) => names.has(name))
 }
 
 export function has(timing: Timing): (node: TopologyNode) => boolean {

@@ -31,7 +31,7 @@ export class Stages {
     this.#orderedStores = new Set([...subtopologies.flatMap(timedStores), ...lookedUp])
     const onCycle = graph.sources.filter((source) => graph.isOnCycle(source))
     const needed = onCycle.filter((source) => this.#needsOrder(source))
-    const partners = new Map(needed.map((source) => [source, this.#partnersOf(source)]))
+    const partners = new Map(needed.map((source) => [source, this.partnersOf(source)]))
     // A source that lags holds back its partners, and the topics that any of them writes.
     const heldBack = (source: SourceNode): SourceNode[] =>
       graph.readersOf((partners.get(source) ?? [source]).flatMap((held) => graph.pathOf(held)))
@@ -47,6 +47,12 @@ export class Stages {
   /** By the id of a sub-topology. */
   of(subtopology: number): readonly Stage[] {
     return this.#stages.get(subtopology) ?? []
+  }
+
+  /** The sources that must be in one merge with this one, itself included. */
+  partnersOf(source: SourceNode): SourceNode[] {
+    const siblings = sourcesOf(this.#graph.homeOf(source))
+    return reachable([source], (one) => siblings.filter((other) => this.#meet(one, other)))
   }
 
   /** All sources that are in no later stage share the first, which waits for nothing on a cycle. */
@@ -71,12 +77,6 @@ export class Stages {
       graph.movesTime(source) ||
       graph.after([source]).some(has('lookup'))
     )
-  }
-
-  /** The sources that must be in one merge with this one, itself included. */
-  #partnersOf(source: SourceNode): SourceNode[] {
-    const siblings = sourcesOf(this.#graph.homeOf(source))
-    return reachable([source], (one) => siblings.filter((other) => this.#meet(one, other)))
   }
 
   /** Whether the records of two sources meet at an ordered store, or on their way to one. */

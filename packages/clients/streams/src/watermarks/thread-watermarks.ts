@@ -6,6 +6,7 @@ import { isTransient } from '../runtime/thread-clients.ts'
 import type { ThreadClients } from '../runtime/thread-clients.ts'
 import { Flow } from './flow.ts'
 import type { MergedInput } from './merged-input.ts'
+import { describeRemedy } from './missing-repartitions.ts'
 import { NO_PROGRESS } from './progress.ts'
 import type { OutputProgress } from './progress.ts'
 import { Spool } from './spool.ts'
@@ -50,7 +51,7 @@ export class ThreadWatermarks {
     const topics = this.flow.stages.unordered.map((source) => String(source.topics))
     if (topics.length > 0 && config.watermarks !== 'none')
       app.logger.warn(
-        'A window or a join cannot wait for a topic that its own sub-topology feeds, so its results depend on timing. Repartition its other inputs too',
+        `A window or a join cannot wait for a topic that its own sub-topology feeds, so its results depend on timing. ${describeRemedy(plan.subtopologies)}`,
         { topics },
       )
   }

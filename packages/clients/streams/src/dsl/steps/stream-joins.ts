@@ -221,7 +221,7 @@ export function joinTable(
   const step = graph.addProcessor(
     [input.step],
     name,
-    operator,
+    Object.assign(operator, { table: table.step.name }),
     [buffer, historyStore, ...view.stores].filter((store) => store !== undefined),
     {
       acceptsNullKeys: isLeft,

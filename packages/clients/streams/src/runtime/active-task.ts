@@ -11,6 +11,7 @@ import type { Subtopology } from '../topology/plan.ts'
 import { TaskWatermarks } from '../watermarks/task-watermarks.ts'
 import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts'
 import { RecordCollector } from './record-collector.ts'
+import { isFirstCount, withFirstCount } from './start-offsets.ts'
 import type { StartOffset } from './start-offsets.ts'
 import type { ThreadContext } from './thread-context.ts'
 
@@ -146,7 +147,7 @@ export class ActiveTask {
       const offset = queue.processedOffset
       const metadata = encodeOffsetMetadata({
         partitionTimeMs,
-        processors: this.task.scope.processorMetadata,
+        processors: withFirstCount(this.#thread.app, queue, this.task.scope.processorMetadata),
         merge: this.watermarks.stateOf(queue, offset),
       })
       return { topic, partition, offset, metadata }
@@ -181,7 +182,9 @@ export class ActiveTask {
     const { partitionTimeMs, processors } = decodeOffsetMetadata(metadata)
     queue.partitionTimeMs = partitionTimeMs
     scope.streamTimeMs = Math.max(scope.streamTimeMs, partitionTimeMs)
+    const { processorMetadata } = scope
     for (const [name, value] of processors)
-      scope.processorMetadata.set(name, Math.max(value, scope.processorMetadata.get(name) ?? value))
+      if (!isFirstCount(name))
+        processorMetadata.set(name, Math.max(value, processorMetadata.get(name) ?? value))
   }
 }

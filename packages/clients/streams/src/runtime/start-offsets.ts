@@ -5,6 +5,8 @@ import { partitionName, present } from '@samsa/stdx'
 import { StreamsError } from '../errors.ts'
 import { sourceTopics } from '../group/topic-setup.ts'
 import { reads, sourcesOf } from '../task/source-topics.ts'
+import type { OffsetReset } from '../topology/plan.ts'
+import type { Application } from './application.ts'
 import { decodeOffsetMetadata, encodeOffsetMetadata } from './offset-metadata.ts'
 import type { ThreadContext } from './thread-context.ts'
 
@@ -14,13 +16,39 @@ export interface StartOffset extends TopicPartition {
   readonly metadata: string | undefined
 }
 
+/** Followed by a topic, it names the first partition count in the offset of partition 0. */
+const FIRST_COUNT = 'samsa.partitions:'
+
 /** Lets `startOffsets` recognize the partitions that are added from now on. */
-export async function notePartitionCounts({ app, clients }: ThreadContext): Promise<void> {
-  const { plan, firstPartitionCounts } = app
-  const sources = plan.subtopologies.flatMap(sourcesOf)
+export async function notePartitionCounts(thread: ThreadContext): Promise<void> {
+  const { app, clients } = thread
+  const sources = app.plan.subtopologies.flatMap(sourcesOf)
   if (!sources.some((source) => (source.offsetReset ?? clients.offsetReset) === 'latest')) return
-  for (const [topic, { length }] of await sourceTopics(clients.admin, plan))
-    if (!firstPartitionCounts.has(topic)) firstPartitionCounts.set(topic, length)
+  for (const [topic, { length }] of await sourceTopics(clients.admin, app.plan))
+    if (policyOf(thread, topic) === 'latest' && !app.firstPartitionCounts.has(topic))
+      app.firstPartitionCounts.set(topic, length)
+}
+
+/** The metadata of processors, with the count that tells later instances what was added. */
+export function withFirstCount(
+  { firstPartitionCounts }: Application,
+  { topic, partition }: TopicPartition,
+  processors: ReadonlyMap<string, number>,
+): ReadonlyMap<string, number> {
+  const count = partition === 0 ? firstPartitionCounts.get(topic) : undefined
+  return count === undefined ? processors : new Map(processors).set(FIRST_COUNT + topic, count)
+}
+
+export function isFirstCount(name: string): boolean {
+  return name.startsWith(FIRST_COUNT)
+}
+
+/** Takes over the count of the instance that has first read a topic. */
+async function recallFirstCount(thread: ThreadContext, topic: string): Promise<void> {
+  if (policyOf(thread, topic) !== 'latest') return
+  const [found] = (await thread.clients.committed([{ topic, partition: 0 }], false)).values()
+  const count = decodeOffsetMetadata(found?.metadata ?? '').processors.get(FIRST_COUNT + topic)
+  if (count !== undefined) thread.app.firstPartitionCounts.set(topic, count)
 }
 
 /**
@@ -33,6 +61,7 @@ export async function startOffsets(
   const committed = await thread.clients.committed(inputs, true)
   const starts = inputs.map(async ({ topic, partition }) => {
     const found = committed.get(partitionKey(topic, partition))
+    if (found === undefined || partition === 0) await recallFirstCount(thread, topic)
     const isAdded = partition >= (thread.app.firstPartitionCounts.get(topic) ?? Infinity)
     return {
       topic,
@@ -64,22 +93,16 @@ async function inheritedMetadata(
 
 /**
  * The offset for a partition without a valid one. Throws a StreamsError if its policy is `none`.
- * All records of a partition that `isAdded` since the start are new, so `latest` skips none.
+ * All records of a partition that `isAdded` since the first start are new, so `latest` skips none.
  */
 export async function resetOffset(
-  { app, clients }: ThreadContext,
+  thread: ThreadContext,
   input: TopicPartition,
   isAdded = false,
 ): Promise<number> {
+  const { app, clients } = thread
   const key = partitionName(input)
-  const source = app.plan.subtopologies
-    .flatMap(sourcesOf)
-    .find((candidate) => reads(candidate, input.topic))
-  // Other tasks may write to a repartition topic before this one starts. None of these records may
-  // be skipped.
-  const policy = app.plan.repartitionTopics.has(input.topic)
-    ? 'earliest'
-    : (source?.offsetReset ?? clients.offsetReset)
+  const policy = policyOf(thread, input.topic)
   if (policy === 'none')
     throw new StreamsError(
       `${key} has no valid committed offset, and its offset reset policy is none`,
@@ -93,4 +116,12 @@ export async function resetOffset(
   return offset >= 0
     ? offset
     : present((await clients.offsets([input], 'latest')).get(key), 'a partition has an end')
+}
+
+function policyOf({ app: { plan }, clients }: ThreadContext, topic: string): OffsetReset {
+  // Other tasks may write to a repartition topic before its reader starts. None of these records may
+  // be skipped.
+  if (plan.repartitionTopics.has(topic)) return 'earliest'
+  const source = plan.subtopologies.flatMap(sourcesOf).find((candidate) => reads(candidate, topic))
+  return source?.offsetReset ?? clients.offsetReset
 }

@@ -4,6 +4,9 @@ import type { Clock } from '@samsa/ports'
 import { OFFSET_REFRESH_MS } from '@samsa/service-kit/topics'
 import { asError } from '@samsa/stdx'
 
+import { inputTopics } from '../assignment/task-layout.ts'
+import type { Membership } from '../group/membership.ts'
+import { describeExisting } from '../group/topic-setup.ts'
 import { isTransient } from './thread-clients.ts'
 import type { ThreadContext } from './thread-context.ts'
 import type { ThreadTasks } from './thread-tasks.ts'
@@ -32,9 +35,11 @@ export async function repeat(
 
 /** Starts the periodic work of a stream thread. It ends with the thread's clients. */
 export function startHousekeeping(
-  { app, clients, directory }: ThreadContext,
+  thread: ThreadContext,
   tasks: ThreadTasks,
+  membership: Membership,
 ): void {
+  const { app, clients, directory } = thread
   const { config, plan, logger, world } = app
   const every = (intervalMs: number, problem: string, work: () => unknown): void =>
     void repeat(world.clock, intervalMs, clients.signal, work, (error) =>
@@ -59,6 +64,15 @@ export function startHousekeeping(
       if (topic !== undefined && task.restore === restores[index]) task.topicRecreated(topic)
     }
   })
+
+  if (config.isExactlyOnce)
+    every(IDENTITY_INTERVAL_MS, 'Cannot check the topics that match a pattern', async () => {
+      const deleted = await deletedMatches(thread, tasks)
+      for (const topic of deleted) thread.producer.topicDeleted(topic)
+      // No transaction can commit its offsets, and the consumer only looks after `metadata.max.age.ms`.
+      if (deleted.length > 0 && !membership.isRebalancing)
+        thread.consumer.enforceRebalance('a topic that matches a pattern was deleted')
+    })
 
   every(OFFSET_REFRESH_MS, 'Cannot commit the stored offsets again', async () => {
     // During an outage this throws. A commit would instead end a thread that only has to wait.
@@ -90,4 +104,21 @@ export function startHousekeeping(
         purged.set(key, lowWatermark)
     },
   )
+}
+
+/** The inputs of active tasks that only a pattern has chosen, and that no longer exist. */
+async function deletedMatches(
+  { app, clients }: ThreadContext,
+  tasks: ThreadTasks,
+): Promise<string[]> {
+  const named = app.plan.subtopologies.flatMap((subtopology) => inputTopics(subtopology))
+  const inputs = tasks.withRole('active').flatMap((task) => task.inputs.map(({ topic }) => topic))
+  const matches = [...new Set(inputs).difference(new Set(named))]
+  try {
+    const existing = await describeExisting(clients.admin, matches)
+    return matches.filter((topic) => !existing.has(topic))
+  } catch (error) {
+    if (isTransient(error)) return []
+    throw error
+  }
 }

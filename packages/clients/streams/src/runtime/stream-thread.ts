@@ -112,7 +112,7 @@ export class StreamThread implements ThreadHandle {
         .catch(() => undefined)
       await producer.initialize()
       this.#isInitialized = true
-      startHousekeeping(this.#context, this.tasks)
+      startHousekeeping(this.#context, this.tasks, this.#membership)
       this.#membership.join()
       // Work that was done during a rebalance can only be committed after it.
       const awaitsCommit = (): boolean => this.#membership.isRebalancing && this.#committer.hasWork

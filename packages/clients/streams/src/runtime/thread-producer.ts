@@ -49,6 +49,8 @@ export class ThreadProducer {
   readonly #clock: Clock
   readonly #clients: ThreadClients
   readonly #isTransactional: boolean
+  /** The offsets that were last added to a transaction, and what ends the wait for that. */
+  #sending: { offsets: readonly TopicPartitionOffset[]; fail(error: Error): void } | undefined
 
   constructor(clients: ThreadClients, clock: Clock, isTransactional: boolean) {
     this.#clock = clock
@@ -82,10 +84,19 @@ export class ThreadProducer {
       // The coordinator would accept offsets without a generation from any client.
       if (group.generationId <= 0) throw new CommitFailedError()
       this.begin()
-      await this.client.sendOffsets(offsets, group, { signal })
+      await new Promise((resolve, fail) => {
+        this.#sending = { offsets, fail }
+        this.client.sendOffsets(offsets, group, { signal }).then(resolve, fail)
+      })
       await this.client.commitTransaction({ signal })
     } else await membership.commit(offsets)
     this.hasWritten = false
+  }
+
+  /** Fails a commit that has an offset of this topic, which the client would retry in vain. */
+  topicDeleted(topic: string): void {
+    if (this.#sending?.offsets.some((offset) => offset.topic === topic) === true)
+      this.#sending.fail(new TaskCorruptedError(`The input topic ${topic} was deleted`))
   }
 
   /**

@@ -14,6 +14,8 @@ simulated('a stream finds the rows that a cache before its table still holds', a
       .leftJoin(users, (_click, user) => user ?? 'unknown')
       .to('out')
   })
+  // A wrapper must not hide that the join looks a table up.
+  topology.wrapProcessors((processor) => processor)
   const inputs = [
     ['names', 'Ada'],
     ['cities', 'Rome'],

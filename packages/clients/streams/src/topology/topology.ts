@@ -129,9 +129,12 @@ export class Topology<out Nodes = unknown> {
     wrap: (processor: Processor, name: string, context: ProcessorContext) => Processor,
   ): this {
     const { nodes } = this.#blueprint
-    for (const [name, node] of nodes)
-      if (node.kind === 'processor')
-        nodes.set(name, { ...node, create: (context) => wrap(node.create(context), name, context) })
+    for (const [name, node] of nodes) {
+      if (node.kind !== 'processor') continue
+      const create: typeof node.create = (context) => wrap(node.create(context), name, context)
+      // The properties of the function tell watermarks how the operator depends on time.
+      nodes.set(name, { ...node, create: Object.assign(create, node.create) })
+    }
     return this
   }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 
-import { MissingSourceTopicError, ShutdownRequestedError } from '../src/index.ts'
+import { MissingSourceTopicError, Serdes, ShutdownRequestedError } from '../src/index.ts'
 import { EXACTLY_ONCE, counting, runningTasks, simulated, buildTopology } from './simulated.ts'
 
 const copying = buildTopology((builder) => builder.stream('in').to('small'))
@@ -230,3 +230,14 @@ for (const response of ['replace-thread', 'shutdown-application'] as const)
     if (response === 'shutdown-application')
       await assert.rejects(other.stopped(), ShutdownRequestedError)
   })
+
+simulated('a handler with dead letters can skip a record of a global store', async (cluster) => {
+  await cluster.send('in', 'a=not JSON')
+  const deadLetters = [{ topic: 'out', key: null, value: Buffer.from('bad') }]
+  await using streams = await cluster.start(
+    buildTopology((builder) => builder.globalTable('in', { value: Serdes.json() })),
+    { deserializationExceptionHandler: () => ({ result: 'continue', deadLetters }) },
+  )
+  assert.equal(streams.state(), 'RUNNING')
+  assert.match(cluster.log.join(), /dead letter is not sent/)
+})

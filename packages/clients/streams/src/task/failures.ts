@@ -156,6 +156,11 @@ function sendDeadLetter(
   endsTask: boolean,
 ): void {
   const { topic, partition, timestamp = -1 } = letter
+  if (scope.output.onlyFillsStores === true)
+    return scope.logger?.warn(
+      `${problem}. Its dead letter is not sent, because this task only fills a store from its topic`,
+      { topic },
+    )
   const [key, value] = [copyBytes(letter.key), copyBytes(letter.value)]
   const headers = (letter.headers ?? []).map((header) => ({
     key: header.key,

@@ -42,7 +42,10 @@ const OF_WINDOWS: readonly string[] = [
   'timeDifferenceMs',
   'graceMs',
 ] satisfies OptionName[]
-const WITH_STORE = /^(count|reduce|aggregate|toTable)$/
+const WITH_STORE = /^(count|reduce|aggregate(With)?|toTable|table|globalTable)$/
+/** Their first argument can be the options. */
+const WITH_ONLY_OPTIONS =
+  /^(count|toTable|toStream|groupByKey|repartition|print|split|defaultBranch|suppress)$/
 const WITHOUT_WINDOWS = /^(count|reduce|aggregate|groupBy(Key)?|stream|table|suppress)$/
 const OPTIONS: readonly string[] = (
   [
@@ -92,6 +95,7 @@ export function checkedOptions<Options extends object>(
   operation: string,
   options: Options,
 ): Options {
+  rejectPrimitive(operation, options)
   for (const [name, value] of Object.entries(options)) {
     if (SERDES.includes(name)) {
       if (value !== undefined && typeof value?.serialize !== 'function')
@@ -124,11 +128,19 @@ export function checkingOptions<Methods extends object>(methods: Methods): Metho
     if (typeof method !== 'function') continue
     Reflect.set(methods, name, (...args: unknown[]) => {
       const last = name === 'merge' ? args[1] : args.at(-1)
-      if (typeof last === 'string' && WITH_STORE.test(name))
-        throw new TypeError(`${name} needs an object as its options, such as { store: '${last}' }`)
+      if (args.length > 1 || WITH_ONLY_OPTIONS.test(name)) rejectPrimitive(name, last)
       if (typeof last === 'object' && last !== null) checkedOptions(name, last)
       return method(...args)
     })
   }
   return methods
+}
+
+/** A string or a number has none of the options, so it would be ignored. */
+function rejectPrimitive(operation: string, options: unknown): void {
+  const problem = `${operation} needs an object as its options`
+  if (typeof options === 'number') throw new TypeError(`${problem}, and not ${options}`)
+  if (typeof options !== 'string' || options === '') return
+  const option = WITH_STORE.test(operation) ? 'store' : 'name'
+  throw new TypeError(`${problem}, such as { ${option}: '${options}' }`)
 }

@@ -74,12 +74,21 @@ export class TopicSerdes<const Topics extends TopicMap = TopicMap> {
   #checked(data: unknown, { topic, isKey }: SerializerContext | DeserializerContext): Serde {
     const serde = this.#serdeOf(topic, isKey)
     if (data !== null || serde.isNullable) return serde
-    throw new InvalidValueError(
-      isKey
-        ? 'the key is missing'
-        : `the value is null, and the topic map does not allow tombstones for ${topic}`,
-    )
+    throw nullError(topic, isKey)
   }
+}
+
+export function allowsNull(topic: TopicDefinition, isKey: boolean): boolean {
+  const format = isKey ? (topic.key ?? 'string') : topic.value
+  return typeof format === 'string' || (!isKey && topic.tombstones === true)
+}
+
+export function nullError(topic: string, isKey: boolean): InvalidValueError {
+  return new InvalidValueError(
+    isKey
+      ? 'the key is missing'
+      : `the value is null, and the topic map does not allow tombstones for ${topic}`,
+  )
 }
 
 function createSerde(
@@ -93,7 +102,7 @@ function createSerde(
   return {
     serializer: schemaSerializer(registry, format, options),
     deserializer: schemaDeserializer(registry, format, options),
-    isNullable: !isKey && topic.tombstones === true,
+    isNullable: allowsNull(topic, isKey),
   }
 }
 

@@ -221,6 +221,27 @@ test('the values of a topic with tombstones may be null', () => {
   notes.filter((_key, { text }) => text === 'a')
 })
 
+test('a sink writes no null that the topic map forbids', async () => {
+  const serdes = streamSerdes(registry, {
+    strict: { key: schema('Id'), value: schema('Note') },
+    deletable: { value: schema('Note'), tombstones: true },
+  })
+  const write = async (topic: string, key: { text: string } | null, value: typeof key) => {
+    const builder = new StreamsBuilder()
+    builder
+      .stream('in')
+      .map(() => [key, value])
+      .to(topic, serdes.strict)
+    using driver = new TopologyTestDriver(builder.build())
+    driver.createInputTopic('in').pipeInput('k', 'v')
+    await driver.settle()
+  }
+  const text = { text: 'a' }
+  await assert.rejects(write('strict', text, null), /does not allow tombstones for strict/)
+  await assert.rejects(write('strict', null, text), /the key is missing/)
+  for (const topic of ['deletable', 'unmapped']) await write(topic, text, null)
+})
+
 test('rules run where a record is written to a topic or read from it, and not in stores', async () => {
   const domainRules = [
     {

@@ -58,6 +58,8 @@ export interface Serde<T> {
    * headers. Stores use `serialize`, since most keep no headers.
    */
   serializeWithHeaders?(value: T, context: WritableSerdeContext): Buffer
+  /** A sink calls it for a null key or value. Throws if the topic must not get one. */
+  checkNull?(context: SerdeContext): void
   /**
    * Loads what `serialize` needs for a topic, such as the id of a schema. A task waits for it
    * before its first record, and calls it again after an error with `retriable: true`. If it

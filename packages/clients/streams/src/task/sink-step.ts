@@ -167,10 +167,12 @@ export class SinkStep implements Step {
       key = copy
         ? toTopicBytes(this.#node.key, record.key, { ...contexts.key(copy), headers: copy })
         : toBytes(this.#keys, record.key, contexts.key(headers))
+      if (key === null) this.#node.key.checkNull?.(contexts.key(headers))
       origin = 'value'
       value = copy
         ? toTopicBytes(this.#node.value, record.value, { ...contexts.value(copy), headers: copy })
         : toBytes(this.#values, record.value, contexts.value(headers))
+      if (value === null) this.#node.value.checkNull?.(contexts.value(headers))
       origin = 'send'
       // A record that comes behind its partner gives a join's result that is ahead of its partition.
       const timeMs = Math.max(

@@ -17,7 +17,7 @@ export interface Application {
   readonly logger: Logger
   /** Identifies the instance with all of its threads until it stops. */
   readonly instanceId: string
-  /** The partition counts of the topics with the policy `latest`, at the application's first start. */
+  /** The partition counts of the topics with the policy `latest` when they were first read. */
   readonly firstPartitionCounts: Map<string, number>
 }
 

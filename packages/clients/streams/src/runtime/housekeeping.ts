@@ -69,7 +69,7 @@ export function startHousekeeping(
     every(IDENTITY_INTERVAL_MS, 'Cannot check the topics that match a pattern', async () => {
       const deleted = await deletedMatches(thread, tasks)
       for (const topic of deleted) thread.producer.topicDeleted(topic)
-      // No transaction can commit its offsets, and the consumer only looks after `metadata.max.age.ms`.
+      // Its offsets cannot be committed, and the consumer can take minutes to notice it.
       if (deleted.length > 0 && !membership.isRebalancing)
         thread.consumer.enforceRebalance('a topic that matches a pattern was deleted')
     })

@@ -119,8 +119,8 @@ export async function resetOffset(
 }
 
 function policyOf({ app: { plan }, clients }: ThreadContext, topic: string): OffsetReset {
-  // Other tasks may write to a repartition topic before its reader starts. None of these records may
-  // be skipped.
+  // Other tasks may write to a repartition topic before its reader starts. None of these records
+  // may be skipped.
   if (plan.repartitionTopics.has(topic)) return 'earliest'
   const source = plan.subtopologies.flatMap(sourcesOf).find((candidate) => reads(candidate, topic))
   return source?.offsetReset ?? clients.offsetReset

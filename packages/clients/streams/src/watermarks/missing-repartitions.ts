@@ -1,7 +1,7 @@
 // A stage can only feed itself if the results of one node take two ways, of which one has a
 // repartition. Another repartition, at the end of the other way, divides the stage (ADR 0081).
-import type { SourceNode, Subtopology, TopologyNode } from '../topology/plan.ts'
 import { Serdes } from '../serdes/serdes.ts'
+import type { SourceNode, Subtopology, TopologyNode } from '../topology/plan.ts'
 import { has, PlanGraph, storesOf } from './plan-graph.ts'
 import { Stages } from './stages.ts'
 

@@ -3,6 +3,8 @@ import type { PartitionRegistration } from '../image/metadata-image.ts'
 import { isCordoned } from './controller-state.ts'
 import type { ControllerState } from './controller-state.ts'
 
+const NONE: readonly number[] = []
+
 /**
  * The error of a manual assignment; undefined if it is valid. `replicationFactor`: that of the
  * previous partitions.
@@ -48,10 +50,10 @@ export function newPartition(
     replicas,
     directories: replicas.map((replica) => state.defaultDirectory(replica)),
     isr,
-    removingReplicas: [],
-    addingReplicas: [],
-    elr: [],
-    lastKnownElr: [],
+    removingReplicas: NONE,
+    addingReplicas: NONE,
+    elr: NONE,
+    lastKnownElr: NONE,
     leader: isr[0] ?? -1,
     leaderRecoveryState: 0,
     leaderEpoch: 0,

@@ -170,8 +170,9 @@ export class MetadataLoader {
   }
 }
 
-function decodeRecords(batch: DataBatch): MetadataRecord[] {
-  return batch.values.map(decodeMetadataRecord)
+/** One at a time, so that the thousands of a large topic do not outlive a garbage collection. */
+function decodeRecords(batch: DataBatch): Iterable<MetadataRecord> {
+  return batch.values.values().map(decodeMetadataRecord)
 }
 
 function deltaFromNothing(image: MetadataImage): MetadataDelta {

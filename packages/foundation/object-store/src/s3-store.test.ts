@@ -14,7 +14,7 @@ const requests: IncomingHttpHeaders[] = []
 function respond(request: IncomingMessage, response: ServerResponse): void {
   const [, status, code] = /(\d+)-(\w+)/.exec(request.url ?? '') ?? []
   requests.push(request.headers)
-  if (code === 'Silence') response.writeHead(200, { 'content-length': 2 }).write('a')
+  if (code === 'Silence') response.writeHead(Number(status), { 'content-length': 2 }).write('a')
   else
     response
       .writeHead(Number(status), code === 'Page' ? {} : { etag: 'new' })
@@ -27,16 +27,11 @@ await once(server, 'listening')
 after(() => server.close().closeAllConnections())
 const bytes = Buffer.from('a')
 
-function open(options: S3Options = {}, prefix = ''): S3Store {
+function open(options: S3Options = {}, prefix = '', clock = createNodeWorld().clock): S3Store {
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
   const credentials = { accessKeyId: 'id', secretAccessKey: 'secret' }
   requests.length = 0
-  return new S3Store(
-    'bucket',
-    prefix,
-    { endpoint, ...credentials, ...options },
-    createNodeWorld().clock,
-  )
+  return new S3Store('bucket', prefix, { endpoint, ...credentials, ...options }, clock)
 }
 
 test('create is sent once, and its error says whether to try again', async () => {
@@ -78,6 +73,23 @@ test("a stalled upload and a proxy's page are worth another attempt", async () =
   for (const content of [bytes, Buffer.alloc(1024 * 1024)])
     await assert.rejects(open().put('200-Page', content), { isTransient: true })
   await assert.rejects(open().putTagged('200-Page', bytes), /no ETag/)
+})
+
+test('each call fails if its response stalls after the headers', { timeout: 60_000 }, async () => {
+  // A short `timeoutMs` would hide the fault: below 6 s the SDK's own timeout covers the body.
+  const { clock } = createNodeWorld()
+  const store = open({}, '', {
+    ...clock,
+    after: (delayMs, fire) => clock.after(delayMs / 1000, fire),
+  })
+  const stalled = { isTransient: true, message: /no data for 30000 ms/ }
+  for (const key of ['200-Silence', '503-Silence']) {
+    for (const call of ['list', 'get', 'delete'] as const)
+      await assert.rejects(store[call](key), stalled)
+    for (const content of [bytes, Buffer.alloc(1024 * 1024)])
+      await assert.rejects(store.put(key, content), stalled)
+    await assert.rejects(store.create(key, bytes), stalled)
+  }
 })
 
 test('only a missing key is a missing object', async () => {

@@ -42,7 +42,7 @@ export class S3Store implements ObjectStore {
     this.#prefix = prefix
     this.#options = options
     this.#clock = clock
-    this.#client = createClient(options)
+    this.#client = this.#openClient()
   }
 
   put(key: string, content: Uint8Array | FileRange): Promise<void> {
@@ -69,7 +69,7 @@ export class S3Store implements ObjectStore {
   /** Like `put`, but returns false if the object exists. */
   async create(key: string, content: Uint8Array): Promise<boolean> {
     // A second attempt would find the object of the first, and take it for that of another writer.
-    this.#withoutRetries ??= createClient(this.#options, { maxAttempts: 1 })
+    this.#withoutRetries ??= this.#openClient({ maxAttempts: 1 })
     return (await this.#putIf(this.#withoutRetries, key, content, null)) !== undefined
   }
 
@@ -132,6 +132,26 @@ export class S3Store implements ObjectStore {
   close(): void {
     this.#client.destroy()
     this.#withoutRetries?.destroy()
+  }
+
+  /** The SDK reads all bodies but those of objects itself, and would wait for them without end. */
+  #openClient(limits?: { maxAttempts: number }): S3Client {
+    const client = createClient(this.#options, limits)
+    client.middlewareStack.add(
+      (next, { commandName }) =>
+        async (input) => {
+          const result = await next(input)
+          const response = result.response as RawResponse
+          const isObject = commandName === 'GetObjectCommand' && response.statusCode < 300
+          if (!isObject) {
+            const pieces = await Array.fromAsync(this.#pieces(response.body))
+            response.body = Readable.from(pieces, { objectMode: false })
+          }
+          return result
+        },
+      { step: 'deserialize', priority: 'low' },
+    )
+    return client
   }
 
   #putCommand(input: PutObjectCommandInput): PutObjectCommand {
@@ -204,6 +224,11 @@ export class S3Store implements ObjectStore {
 interface ObjectName {
   readonly Bucket: string
   readonly Key: string
+}
+
+interface RawResponse {
+  readonly statusCode: number
+  body: unknown
 }
 
 interface TaggedObject {

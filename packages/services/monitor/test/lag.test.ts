@@ -168,6 +168,29 @@ test('the lag in a partition without a leader is unknown', () =>
     assert.match(monitor.problem ?? '', /billing is unknown: no leader .* far-0/)
   }))
 
+test('the commits for an earlier topic with the same name do not count', () =>
+  Shop.run(async (shop, simulation) => {
+    const own = { 'process.roles': 'broker', 'node.id': '2', listeners: 'PLAINTEXT://second:9092' }
+    const coordinator = brokerNode(simulation, 'second', own)
+    const onBroker = (name: string, id: number) => ({ name, assignments: new Map([[0, [id]]]) })
+    coordinator.start()
+    await shop.pause(3000)
+    ;(await shop.admin.createTopics([onBroker('__consumer_offsets', 2)])).all()
+    await shop.commit({ billing: 3 })
+    coordinator.kill()
+    await shop.pause(15_000)
+    ;(await shop.admin.deleteTopics(['orders'])).all()
+    ;(await shop.admin.createTopics([onBroker('orders', 1)])).all()
+    await shop.produce(10)
+    coordinator.start()
+    await shop.pause(5000)
+    const monitor = await shop.monitor()
+    assert.deepEqual(monitor.group('billing')?.partitions, [])
+    await shop.commit({ billing: 4 })
+    await monitor.refresh()
+    assert.equal(monitor.group('billing')?.lag, 6)
+  }))
+
 test('a commit during a round enters the window exactly once', () =>
   Shop.run(async (shop) => {
     await shop.commit({ billing: 0 })

@@ -206,12 +206,14 @@ export class GroupWatch {
     if (group === undefined || source === undefined) return
     if (value === null) return void group.positions.delete(source)
     // Later versions may only add tagged fields (KIP-915).
-    const { offset, commitTimestamp } = decodeMessage(
+    const { offset, commitTimestamp, topicId } = decodeMessage(
       OffsetCommitValue,
       Math.min(versionOf(value), 4),
       value,
       2,
     )
+    // A coordinator that was down when a topic was deleted has written no tombstones for it.
+    if (this.#topics.hasOtherId(topic, topicId)) return
     if (offset < 0) return void group.positions.delete(source)
     group.forgotten.delete(topic)
     group.isTransactional ||= isTransactional

@@ -1,5 +1,5 @@
 import type { Cluster } from '@samsa/client'
-import { ListOffsetsRequest, ListOffsetsResponse } from '@samsa/protocol'
+import { ListOffsetsRequest, ListOffsetsResponse, ZERO_UUID } from '@samsa/protocol'
 import type { MetadataResponse } from '@samsa/protocol'
 import { chunksOf } from '@samsa/stdx'
 import { WatchedPartition } from '../lag/watched-partition.ts'
@@ -27,6 +27,12 @@ export class TopicWatch {
   /** By number; empty for an unknown topic. */
   partitionsOf(topic: string): readonly WatchedPartition[] {
     return this.#topics.get(topic)?.partitions ?? []
+  }
+
+  /** Whether the topic with this name has another id. Old brokers and records have no ids. */
+  hasOtherId(topic: string, topicId: string): boolean {
+    const known = this.#topics.get(topic)?.topicId ?? ZERO_UUID
+    return known !== ZERO_UUID && topicId !== ZERO_UUID && known !== topicId
   }
 
   async updateMetadata(): Promise<void> {

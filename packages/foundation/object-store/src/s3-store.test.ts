@@ -42,8 +42,8 @@ test('create is sent once, and its error says whether to try again', async () =>
   assert.equal(await store.create('412-Failed', bytes), false)
   assert.equal(await store.create('200-OK', bytes), true)
   assert.deepEqual(
-    requests.map((headers) => headers['if-none-match']),
-    Array(7).fill('*'),
+    requests.map((headers) => [headers['if-none-match'], headers.connection]),
+    Array.from({ length: 7 }, () => ['*', 'close']),
   )
 })
 

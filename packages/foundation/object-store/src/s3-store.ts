@@ -69,7 +69,7 @@ export class S3Store implements ObjectStore {
   /** Like `put`, but returns false if the object exists. */
   async create(key: string, content: Uint8Array): Promise<boolean> {
     // A second attempt would find the object of the first, and take it for that of another writer.
-    this.#withoutRetries ??= this.#openClient({ maxAttempts: 1 })
+    this.#withoutRetries ??= withoutKeepAlive(this.#openClient({ maxAttempts: 1 }))
     return (await this.#putIf(this.#withoutRetries, key, content, null)) !== undefined
   }
 
@@ -258,6 +258,19 @@ function createClient(options: S3Options, limits?: { maxAttempts: number }): S3C
       ? { credentials: { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) } }
       : {}),
   })
+}
+
+/** MinIO closes a connection after a failed condition, without saying so in its response. */
+function withoutKeepAlive(client: S3Client): S3Client {
+  client.middlewareStack.add(
+    (next) => (input) => {
+      const { headers } = input.request as { headers: Record<string, string> }
+      headers['connection'] = 'close'
+      return next(input)
+    },
+    { step: 'build' },
+  )
+  return client
 }
 
 async function collect(pieces: AsyncIterable<Uint8Array>, bytes: Uint8Array): Promise<Uint8Array> {

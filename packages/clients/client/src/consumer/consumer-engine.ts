@@ -397,6 +397,8 @@ export class ConsumerEngine {
     this.wakeup.ring()
     // Without a limit, a listener that closes its consumer would wait for itself.
     await whole.allow(this.#active)
+    // A run that still waits in a rebalance or an interruption has not begun to end.
+    this.currentRun.records?.beginEnd()
     const restMs = Math.max(whole.rest.timeoutMs, Math.min(timeoutMs, LAST_COMMIT_MS))
     const deadline = new Deadline(clock, { timeoutMs: restMs, signal })
     await this.#release(operation, deadline)

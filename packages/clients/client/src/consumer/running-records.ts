@@ -16,6 +16,8 @@ export interface RunningRecords {
   sought(partition: TopicPartition): void
   /** The application has resumed partitions. */
   resumed(): void
+  /** The run must end. Discards its queued records, and `leaving` no longer waits. */
+  beginEnd(): void
   /** The consumer has closed without waiting any longer for the handlers. */
   abandon(): void
 }

@@ -164,7 +164,11 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
 
   async #loop(): Promise<void> {
     while (!this.#mustStop) {
-      if (this.#interruption !== undefined) await this.#runInterruption(this.#interruption)
+      if (this.#interruption !== undefined) {
+        await this.#runInterruption(this.#interruption)
+        if (this.#mustStop) return
+        this.#dispatch()
+      }
       await this.#handlersInTime()
       // If the queues are full, this only processes rebalances and waits for a handler to end.
       const taken = await this.#engine.collect({
@@ -192,7 +196,6 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
         this.#sources.delete(partitionKey(topic, partition))
     })
     if (this.#interruption === work) this.#interruption = undefined
-    this.#dispatch()
   }
 
   /**
@@ -459,11 +462,15 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
     }
   }
 
-  async #end(): Promise<void> {
+  beginEnd(): void {
     this.#isStopping = true
     this.#isEnding = true
+    for (const source of this.#sources.values()) source.clear()
+  }
+
+  async #end(): Promise<void> {
     const sources = [...this.#sources.values()]
-    for (const source of sources) source.clear()
+    this.beginEnd()
     await this.#idle(sources)
     const { commits, settings } = this.#engine
     const isAborted = this.#options.signal?.aborted === true

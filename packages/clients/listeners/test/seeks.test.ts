@@ -41,3 +41,31 @@ test('no handler starts after a close that has waited for a seek', async (t) => 
   await app.close()
   assert.equal(listener.status().counts.received, 1)
 })
+
+test('the commit of another partition does not undo that of a seek', async (t) => {
+  const { kafka, application, committed } = await fixture(t, {
+    topics: [{ name: 'orders', partitions: 2 }],
+  })
+  await kafka.produce(
+    'orders',
+    [0, 0, 1].map((partition) => ({ partition, value: '0' })),
+  )
+  const app = application()
+  const handled = Promise.withResolvers<void>()
+  const listener = app.listen(
+    { topics: 'orders', ackMode: 'record', ackTimeMs: 600_000, concurrency: 2 },
+    () => handled.promise,
+  )
+  const sought = [{ topic: 'orders', partition: 0 }]
+  listener.pause(sought)
+  await app.start()
+  await until(() => listener.status().counts.received === 1)
+  await listener.seek({ offset: 0 }, sought)
+  const slow = kafka.faults.delay('OffsetCommit', { ms: 200 })
+  const seek = listener.seek('end', sought)
+  await until(() => slow.hits > 0)
+  handled.resolve()
+  await seek
+  await until(async () => (await committed()) % 2 === 1)
+  assert.equal(await committed(), 3)
+})

@@ -3,6 +3,8 @@ import type { TopicPartitionOffset } from './offset-and-metadata.ts'
 
 /** The records that a run has given to its handlers. */
 export interface RunningRecords {
+  /** Whether the work of `interrupt` is running. It may commit a position before it moves there. */
+  readonly isInterrupted: boolean
   /** For each partition, the offset up to which every record has been handled. */
   committable(): TopicPartitionOffset[]
   /**

@@ -101,7 +101,7 @@ export class Commits {
     const all = records?.committable() ?? []
     for (const state of this.#subscription.assigned.values()) {
       const { topic, partition, position, positionEpoch, polledOffset } = state
-      const isOfRun = records !== undefined && state.hasReturned
+      const isOfRun = records !== undefined && (state.hasReturned || records.isInterrupted)
       const hasNothingToCommit = !state.hasPosition || position < 0 || isOfRun
       if (hasNothingToCommit) continue
       if (polledOffset >= 0) all.push({ topic, partition, offset: polledOffset })

@@ -56,6 +56,7 @@ export function runConsumer<K, V>(
 
 class Runner<K, V> implements RunningRecords, ReaderQueues {
   readonly takesBatches: boolean
+  isInterrupted = false
   readonly #engine: ConsumerEngine
   readonly #wrap: (taken: TakenRecords) => PartitionRecords<K, V>
   readonly #size: BatchSize
@@ -188,13 +189,14 @@ class Runner<K, V> implements RunningRecords, ReaderQueues {
   }
 
   async #runInterruption(work: Interruption): Promise<void> {
+    this.isInterrupted = true
     await work(async (partitions) => {
       await this.#leave(partitions)
       if (this.#failure !== undefined) throw this.#failure.error
       await this.#engine.commits?.beforeLeaving(this.#engine.settings.defaultApiTimeoutMs)
       for (const { topic, partition } of partitions)
         this.#sources.delete(partitionKey(topic, partition))
-    })
+    }).finally(() => (this.isInterrupted = false))
     if (this.#interruption === work) this.#interruption = undefined
   }
 

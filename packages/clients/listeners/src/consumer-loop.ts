@@ -1,4 +1,4 @@
-import { KafkaClientError, partitionKey } from '@samsa/client'
+import { KafkaClientError, partitionKey, RebalanceInProgressError } from '@samsa/client'
 import type {
   Consumer,
   ConsumerRun,
@@ -26,6 +26,7 @@ interface Seek {
   /** Undefined for all. */
   readonly partitions: readonly TopicPartition[] | undefined
   readonly move: (consumer: AnyConsumer, partitions: readonly TopicPartition[]) => Promise<void>
+  readonly failed: (error: unknown) => void
 }
 
 const RESTART_BACKOFF = { firstMs: 200, largestMs: 30_000 }
@@ -105,8 +106,8 @@ export class ConsumerLoop {
    * Calls `move` with those of the partitions that the consumer has, once no handler runs for them
    * and none of their records is queued. The other partitions keep their unfinished records.
    */
-  seek(partitions: Seek['partitions'], move: Seek['move']): void {
-    this.#seeks.push({ partitions, move })
+  seek(seek: Seek): void {
+    this.#seeks.push(seek)
     this.#scheduleSeeks()
   }
 
@@ -258,8 +259,14 @@ export class ConsumerLoop {
         if (this.#closing.signal.aborted) return
         if (this.#runtime.settings.transactional === true)
           await this.#seekToCommitted(consumer, own)
+        try {
+          await seek.move(consumer, own)
+        } catch (error) {
+          // The new assignment schedules the seek again.
+          if (error instanceof RebalanceInProgressError) return
+          seek.failed(error)
+        }
         this.#seeks.shift()
-        await seek.move(consumer, own)
       }
     })
   }

@@ -125,8 +125,8 @@ export class Listener {
 
   /**
    * Continues at another position in all partitions that this instance has, or in those of them that
-   * are given, after their running handlers. Resolves when the position is committed, so a handler
-   * must not await it.
+   * are given, after their running handlers and a rebalance in progress. Resolves when the position
+   * is committed, so a handler must not await it.
    */
   async seek(target: SeekTarget, partitions?: readonly TopicPartition[]): Promise<void> {
     checkTarget(target)
@@ -135,7 +135,11 @@ export class Listener {
     if (loop === undefined || this.#runtime.settings.shareGroup === true)
       throw new Error(`Listener ${this.id} cannot seek: it is stopped, or reads a share group`)
     await new Promise<void>((resolve, reject) => {
-      loop.seek(partitions, (consumer, own) => seek(consumer, target, own).then(resolve, reject))
+      loop.seek({
+        partitions,
+        move: (consumer, own) => seek(consumer, target, own).then(resolve),
+        failed: reject,
+      })
       const stopped = (): void =>
         reject(new Error(`Listener ${this.id} has stopped before the seek`))
       loop.finished.then(stopped, stopped)

@@ -69,3 +69,25 @@ test('the commit of another partition does not undo that of a seek', async (t) =
   await until(async () => (await committed()) % 2 === 1)
   assert.equal(await committed(), 3)
 })
+
+test('a seek during a cooperative rebalance waits for its end', async (t) => {
+  const { kafka, application } = await fixture(t)
+  await kafka.produce('orders', numbers(2))
+  const app = application()
+  const handled: number[] = []
+  const listener = app.listen(
+    {
+      topics: 'orders',
+      consumer: { groupProtocol: 'classic', partitionAssignmentStrategy: ['cooperative-sticky'] },
+    },
+    ({ offset }) => void handled.push(offset),
+  )
+  await app.start()
+  await until(() => handled.length === 2)
+  const slow = kafka.faults.delay('JoinGroup', { ms: 700 })
+  listener.enforceRebalance()
+  await until(() => slow.hits > 0)
+  await listener.seek({ offset: 1 })
+  await until(() => handled.length === 3)
+  assert.deepEqual(handled, [0, 1, 1])
+})

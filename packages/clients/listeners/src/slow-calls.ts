@@ -2,7 +2,7 @@ import { partitionName, present } from '@samsa/stdx'
 import type { AnyRecord } from './listener-options.ts'
 
 export interface SlowCall {
-  /** Of the records that the handler has received, ascending. */
+  /** Of the records that the handler has received, or of their first half. Ascending. */
   readonly offsets: readonly number[]
   readonly retries: number
   /** Absent if the timeout does not count as a failure, or has been handled as one. */
@@ -16,14 +16,18 @@ export interface SlowCall {
 export class SlowCalls {
   readonly #calls = new Map<string, SlowCall>()
 
-  /** The first timeout does not count, since an outage may have held up the handler's sends. */
+  /**
+   * The first timeout does not count, since an outage may have held up the handler's sends. A batch
+   * may only be too large, so it is halved until a record fails alone.
+   */
   add(records: readonly AnyRecord[], retries: number, error: unknown): void {
     const first = present(records[0], 'a call has a record')
     const isRepeated = this.#calls.get(partitionName(first))?.offsets[0] === first.offset
+    const next = isRepeated ? records.slice(0, Math.ceil(records.length / 2)) : records
     this.#calls.set(partitionName(first), {
-      offsets: records.map(({ offset }) => offset),
+      offsets: next.map(({ offset }) => offset),
       retries,
-      failed: isRepeated ? { error } : undefined,
+      failed: isRepeated && records.length === 1 ? { error } : undefined,
     })
   }
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import type { TestContext } from 'node:test'
 import { setTimeout as delay } from 'node:timers/promises'
 import { createNodeWorld } from '@samsa/node-runtime'
 import { OFFSET_REFRESH_MS } from '@samsa/service-kit/topics'
@@ -168,9 +169,9 @@ test('work that outlives its part of a transaction is committed with it, or not 
   assert.deepEqual(await visible(kafka, 'out'), ['3', '4'])
 })
 
-test('a handler that keeps outlasting its transaction fails with its own records', async (t) => {
+/** `outlast` lets the open transaction of the application time out. */
+async function withSlowHandlers(t: TestContext) {
   const { kafka, application } = await fixture(t, { topics: ['orders', 'orders-dlt', 'out'] })
-  await kafka.produce('orders', numbers(2))
   const real = createNodeWorld()
   let skippedMs = 0
   const clock = {
@@ -185,6 +186,34 @@ test('a handler that keeps outlasting its transaction fails with its own records
   })
   const isOpen = async (): Promise<boolean> =>
     (await app.admin.listTransactions()).some(({ state }) => state !== 'CompleteAbort')
+  const outlast = async (): Promise<void> => {
+    skippedMs += 21_000
+    await kafka.clock.advance({ seconds: 31 })
+    await until(async () => !(await isOpen()))
+  }
+  return { kafka, app, outlast }
+}
+
+test('a batch that keeps outlasting its transaction is halved, and has no dead letters', async (t) => {
+  const { kafka, app, outlast } = await withSlowHandlers(t)
+  await kafka.produce('orders', numbers(4))
+  app.listen(
+    { topics: 'orders', transactional: true, batch: true, retries: 0 },
+    async (records) => {
+      if (records.length > 2) await outlast()
+      await app.template.send({ topic: 'out', value: records.map(({ value }) => value) })
+    },
+  )
+  await app.start()
+  await kafka.groups.caughtUp('shop', 'orders')
+  assert.deepEqual(await kafka.records('orders-dlt'), [])
+  await kafka.records('out', { atLeast: 2, isolation: 'read_committed' })
+  assert.deepEqual(await visible(kafka, 'out'), ['[0,1]', '[2,3]'])
+})
+
+test('a handler that keeps outlasting its transaction fails with its own records', async (t) => {
+  const { kafka, app, outlast } = await withSlowHandlers(t)
+  await kafka.produce('orders', numbers(2))
   const attempts: number[] = []
   app.listen(
     {
@@ -199,9 +228,7 @@ test('a handler that keeps outlasting its transaction fails with its own records
       if (values.includes(1)) {
         // The next delivery of the batch is longer.
         if (attempts.push(attempt) === 1) await kafka.produce('orders', '2')
-        skippedMs += 21_000
-        await kafka.clock.advance({ seconds: 31 })
-        await until(async () => !(await isOpen()))
+        await outlast()
         // This transaction fails at its commit, the others at their send.
         if (attempts.length === 2) return
       }

@@ -65,11 +65,15 @@ async function play(worker: ConnectWorker, line: string): Promise<string> {
     const states = async (): Promise<string> =>
       (await worker.states(path)).map(({ state }) => state).join()
     await sleep(SETTLE_MS)
-    await eventually(
-      line,
-      async () => ((await states()) === body ? undefined : await states()),
-      10_000,
-    )
+    if ((await states()) !== body) {
+      await eventually(
+        line,
+        async () => ((await states()) === body ? undefined : await states()),
+        10_000,
+      )
+      // A task is RUNNING before its first records, which later requests expect.
+      await sleep(SETTLE_MS)
+    }
     return await play(worker, `GET /connectors/${path}/status`)
   }
   const response = await fetch(worker.url + path, {

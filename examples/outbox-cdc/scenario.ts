@@ -11,15 +11,15 @@ export const scenario: Scenario = {
     const count = async (text: string, ...values: unknown[]) =>
       (await db.query(text, values)).rowCount
     const slots = `SELECT FROM pg_replication_slots WHERE slot_name = 'shop_outbox'`
-    await stage.start('capture.ts')
-    // PostgreSQL creates a slot only after all open transactions have ended, and the scenario is
-    // about to open a long one.
-    const streaming = `SELECT FROM pg_stat_replication JOIN pg_replication_slots ON pid = active_pid WHERE state = 'streaming'`
-    await stage.expect(
-      'slots that stream',
-      () => count(`${streaming} AND slot_name = 'shop_outbox'`),
-      1,
-    )
+    const capture = await stage.start('capture.ts')
+    // A snapshot begins only after all open transactions have ended, and the scenario is about to
+    // open a long one.
+    const hasEndedSnapshot = async (): Promise<boolean> => {
+      const { body } = await stage.request('GET', `${capture.url}/connectors/shop-outbox/offsets`)
+      const stored = JSON.stringify(body)
+      return stored.includes('"lsn"') && !stored.includes('"snapshot_tables"')
+    }
+    await stage.expect('the first snapshot has ended', hasEndedSnapshot, true)
 
     await placeOrders(stage, db)
     await expectTasks(stage, db)

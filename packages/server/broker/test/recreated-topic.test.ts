@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
+import type { BrokerContext } from '../src/handlers/broker-context.ts'
 import { simNodes } from './sim-nodes.ts'
 
 const CREATE = { request: protocol.CreateTopicsRequest, response: protocol.CreateTopicsResponse }
@@ -48,4 +49,28 @@ test('a topic that is created anew while the coordinator is down inherits no off
     )
     assert.deepEqual(offsets, [['orders -1', 'kept 7'], ['kept 7']])
   })
+})
+
+test('the offsets of a deleted topic are removed although their groups send no request', async () => {
+  let broker: BrokerContext | undefined
+  const hooksOf = (id: number) =>
+    id === 2 ? { serving: (context: BrokerContext) => void (broker = context) } : {}
+  const nodes = simNodes(1, { 1: 'broker,controller', 2: 'broker' }, { hooksOf })
+  const counts = () =>
+    Array.from(broker?.groups.shards() ?? [], ({ shard }) => shard.offsets.committed.size)
+  await nodes.ready()
+  await nodes.client(async (connect, { clock }) => {
+    const [controller, coordinator] = [connect(1), connect(2)]
+    await controller.request(CREATE, 7, creation('__consumer_offsets', 'orders', 'kept'))
+    await sleep(clock, 1000)
+    const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }]
+    const topics = ['orders', 'kept'].map((name) => ({ name, partitions }))
+    // Their deletion takes two steps.
+    for (let index = 0; index < 600; index++)
+      await coordinator.request(COMMIT, 9, { groupId: `g${index}`, topics })
+    assert.deepEqual(counts(), [1200])
+    await controller.request(DELETE, 5, { topicNames: ['orders'], timeoutMs: 10_000 })
+    await sleep(clock, 1000)
+  })
+  assert.deepEqual(counts(), [600])
 })

@@ -125,6 +125,70 @@ test('cooperative: a member only loses the partitions that move', async () => {
   })
 })
 
+/** Sends the offset of t-0 with a membership from before so many rebalances. */
+async function commitAfterRebalances(assignor: 'cooperative-sticky' | 'range', count: number) {
+  const cluster = new ClientCluster(2)
+  await cluster.ready()
+  let committed: number | undefined
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    await createTopics(kafka, ['t'])
+    await using consumer = kafka.consumer(config({ partitionAssignmentStrategy: [assignor] }))
+    await using producer = kafka.producer({ transactionalId: 'x' })
+    const isIn = (generationId: number) => () =>
+      consumer.groupMetadata().generationId === generationId && consumer.assignment().length === 4
+    consumer.subscribe('t')
+    await pollUntil([consumer], isIn(1), world)
+    const group = consumer.groupMetadata()
+    for (let round = 1; round <= count; round++) {
+      consumer.enforceRebalance()
+      await pollUntil([consumer], isIn(1 + round), world)
+    }
+    const place = { topic: 't', partition: 0 }
+    await producer.transaction((run) => run.sendOffsets([{ ...place, offset: 7 }], group))
+    committed = (await consumer.committed([place])).get(partitionKey('t', 0))?.offset
+  })
+  return committed
+}
+
+test('a transaction outlasts one rebalance, but only if its member has kept the partition', async () => {
+  assert.equal(await commitAfterRebalances('cooperative-sticky', 1), 7)
+  await assert.rejects(commitAfterRebalances('range', 1), /generation id is not valid/)
+  await assert.rejects(commitAfterRebalances('cooperative-sticky', 2), /generation id is not valid/)
+})
+
+test('cooperative: the transactions of a member succeed while others join and leave', async () => {
+  const cluster = new ClientCluster(2)
+  await cluster.ready()
+  await cluster.client(async (make, world) => {
+    const kafka = make()
+    await createTopics(kafka, ['t', 'other'])
+    const cooperative = config({ partitionAssignmentStrategy: ['cooperative-sticky'] })
+    await using consumer = kafka.consumer(cooperative)
+    await using producer = kafka.producer({ transactionalId: 'x' })
+    consumer.subscribe('t')
+    await pollUntil([consumer], () => consumer.assignment().length === 4, world)
+    const isOver = () => consumer.groupMetadata().generationId > 6
+    const churn = async (): Promise<void> => {
+      while (!isOver()) {
+        await using other = kafka.consumer(cooperative)
+        other.subscribe('other')
+        await pollUntil([other], () => other.assignment().length > 0, world)
+      }
+    }
+    const commit = async (): Promise<void> => {
+      for (let offset = 0; !isOver(); offset++) {
+        const offsets = [{ topic: 't', partition: 0, offset }]
+        await producer.transaction((run) => run.sendOffsets(offsets, consumer.groupMetadata()))
+      }
+    }
+    const churned = churn()
+    let hasEnded = false
+    const done = Promise.all([churned, commit()]).finally(() => (hasEnded = true))
+    await Promise.all([done, pollUntil([consumer], () => hasEnded, world, 300)])
+  })
+})
+
 test('group protocol consumer: members join, share partitions and leave; commits contain the member epoch', async () => {
   const cluster = new ClientCluster(3)
   await cluster.ready()

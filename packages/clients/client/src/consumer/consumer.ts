@@ -22,7 +22,7 @@ import type { Deserializer } from './records/deserializer.ts'
 import type { TakenRecords } from './fetch/fetch-buffer.ts'
 import { InterceptorChain } from './interceptor-chain.ts'
 import type { ConsumerInterceptor } from './interceptor.ts'
-import { transactionListeners } from './offset-and-metadata.ts'
+import { groupMetadata } from './group-metadata.ts'
 import type {
   ConsumerGroupMetadata,
   OffsetAndMetadata,
@@ -496,19 +496,9 @@ export class Consumer<K = Buffer | null, V = Buffer | null> implements AsyncDisp
    * The group id, member id and generation of this consumer, for `sendOffsets` of a transaction.
    */
   groupMetadata(): ConsumerGroupMetadata {
-    const { groupId, groupInstanceId } = this.#engine.settings
+    const { groupId } = this.#engine.settings
     if (groupId === undefined) throw noGroup()
-    const metadata = this.#engine.member?.groupMetadata() ?? {
-      groupId,
-      generationId: -1,
-      memberId: '',
-      ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
-    }
-    transactionListeners.set(metadata, {
-      select: (offsets) => this.#commits().withoutReplaced(offsets),
-      committed: (offsets) => this.#commits().finish(offsets),
-    })
-    return metadata
+    return groupMetadata(this.#engine, groupId, this.#commits())
   }
 
   /** Requests a rebalance with the next poll. Only for classic groups. */

@@ -42,10 +42,14 @@ interface TransactionListener {
   select(offsets: readonly TopicPartitionOffset[]): readonly TopicPartitionOffset[]
   /** Their records count as processed now. */
   committed(offsets: readonly TopicPartitionOffset[]): void
+  /** Whether the consumer has kept the partitions of the offsets since `groupMetadata()`. */
+  hasKept(offsets: readonly TopicPartitionOffset[]): boolean
+  /** The consumer's membership now. */
+  current(): { readonly group: ConsumerGroupMetadata; readonly isRebalancing: boolean }
 }
 type Listeners = WeakMap<ConsumerGroupMetadata, TransactionListener>
 
-const LISTENERS = Symbol.for('samsa.transaction-listeners.2')
+const LISTENERS = Symbol.for('samsa.transaction-listeners.3')
 const shared = globalThis as Record<symbol, Listeners | undefined>
 
 /**

@@ -8,6 +8,7 @@ import { needsRelease } from '../broker-releases.ts'
 import { isTopicId } from '../cluster.ts'
 import type { Cluster } from '../cluster.ts'
 import { transactionListeners } from '../consumer/offset-and-metadata.ts'
+import type { ConsumerGroupMetadata } from '../consumer/offset-and-metadata.ts'
 import type { Deadline } from '../deadline.ts'
 import { explainDenial } from '../denials.ts'
 import { CommitTimeoutError, KafkaClientError, KafkaTimeoutError } from '../kafka-client-error.ts'
@@ -48,6 +49,8 @@ const FIRST_BUMP_VERSION = 3
 /** From this version on TxnOffsetCommit names the member and its generation (KIP-447). */
 const FIRST_MEMBER_VERSION = 3
 const SOON_MS = 20
+/** The response to a JoinGroup leaves the coordinator when the next generation begins. */
+const NEXT_GENERATION_MS = 2000
 
 type Step = 'initTransactions' | 'sendOffsets' | 'commitTransaction' | 'abortTransaction'
 
@@ -378,7 +381,42 @@ export class Transactions {
     }
   }
 
+  /**
+   * A cooperative member works on while it joins, so its generation can end at any time. That need
+   * not fail the transaction: no other member can have read the partitions that it has kept.
+   */
   async #commitOffsets(
+    connection: BrokerConnection,
+    commit: OffsetsToCommit,
+    identity: ProducerIdentity,
+  ): Promise<TransactionResponse> {
+    const response = await this.#sendTxnOffsetCommit(connection, commit, identity)
+    const codes = [...(response.partitionCodes?.values() ?? [])]
+    if (!codes.includes(errors.ILLEGAL_GENERATION.code)) return response
+    const group = await this.#nextGeneration(commit)
+    if (group === undefined) return response
+    return await this.#commitOffsets(connection, { ...commit, group }, identity)
+  }
+
+  /** Undefined unless the member has taken the partitions into the generation directly after it. */
+  async #nextGeneration({
+    group,
+    offsets,
+  }: OffsetsToCommit): Promise<ConsumerGroupMetadata | undefined> {
+    const consumer = transactionListeners.get(group)
+    if (consumer === undefined) return undefined
+    for (let waitedMs = 0; consumer.hasKept(offsets) && !this.#isClosed; waitedMs += SOON_MS) {
+      const { group: now, isRebalancing } = consumer.current()
+      if (now.memberId !== group.memberId) break
+      if (now.generationId === group.generationId + 1) return now
+      const mayFollow = isRebalancing && now.generationId === group.generationId
+      if (!mayFollow || waitedMs >= NEXT_GENERATION_MS) break
+      await this.#timers.sleep(SOON_MS)
+    }
+    return undefined
+  }
+
+  async #sendTxnOffsetCommit(
     connection: BrokerConnection,
     commit: OffsetsToCommit,
     identity: ProducerIdentity,

@@ -21,6 +21,8 @@ export class PartitionState {
   readonly topic: string
   readonly partition: number
   readonly key: string
+  /** The first `version` of the subscription that has this partition. */
+  assignedInVersion = 0
   stage: PartitionStage = 'initializing'
   /** The offset that the stage `resetting` looks up. */
   resetTo: ResetStrategy | undefined

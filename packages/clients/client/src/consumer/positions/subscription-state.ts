@@ -92,6 +92,7 @@ export class SubscriptionState {
     const wanted = new Set(
       partitions.map((partition) => partitionKey(partition.topic, partition.partition)),
     )
+    this.version++
     for (const [key, state] of this.#assigned) {
       if (wanted.has(key)) continue
       state.drop()
@@ -102,9 +103,17 @@ export class SubscriptionState {
       if (this.#assigned.has(key)) continue
       const state = new PartitionState(topic, partition, nowMs)
       state.awaitsListener = awaitsListener
+      state.assignedInVersion = this.version
       this.#assigned.set(key, state)
     }
-    this.version++
+  }
+
+  /** Whether all partitions have been assigned without a break since that `version`. */
+  hasKept(partitions: readonly TopicPartition[], version: number): boolean {
+    return partitions.every(
+      ({ topic, partition }) =>
+        (this.state(topic, partition)?.assignedInVersion ?? Infinity) <= version,
+    )
   }
 
   /** Moves the partition behind all others, so that each partition is read in turn. */

@@ -303,16 +303,31 @@ export const rules: Readonly<Record<string, readonly Rule[]>> = {
       ],
     },
     {
+      line: 'encoded and loaded in steps',
+      faults: [
+        {
+          file: 'loader/quorum-controller.ts',
+          code: 'if (this.isActive && this.#draft === undefined) {',
+          broken: 'if (this.isActive) {',
+        },
+        {
+          file: 'loader/committed-metadata.ts',
+          code: 'Math.min(this.#loader.nextOffset, this.#highWatermark)',
+          broken: 'this.#highWatermark',
+        },
+      ],
+    },
+    {
       line: 'A response that depends on a write is sent when the write is committed',
       faults: [
         {
           file: 'loader/quorum-controller.ts',
-          code: 'if (offset < this.#raft.highWatermark) done',
+          code: 'if (offset < this.#committed.publishedOffset) done',
           broken: 'if (true) done',
         },
         {
           file: 'loader/quorum-controller.ts',
-          code: 'if (offset < this.#raft.highWatermark) done',
+          code: 'if (offset < this.#committed.publishedOffset) done',
           broken: 'if (records.length === 0) done',
         },
       ],

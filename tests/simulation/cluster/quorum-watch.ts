@@ -32,9 +32,12 @@ export class QuorumWatch {
     quorum.publishTo({
       name: 'quorum watch',
       onMetadataUpdate: (_delta, image, { from }) => {
+        // A new leader first completes a load that it has begun as a follower.
+        const isNew =
+          image.provenance.lastContainedOffset > this.image.provenance.lastContainedOffset
         this.#published(nodeId, image)
         if (from === 'snapshot') this.compare(nodeId, image)
-        else if (quorum.raft.isLeader) this.#committed(quorum, image)
+        else if (quorum.raft.isLeader && isNew) this.#committed(quorum, image)
       },
     })
   }

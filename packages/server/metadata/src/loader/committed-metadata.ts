@@ -1,13 +1,19 @@
 import { snapshotIsDue } from '@samsa/raft'
-import type { Moment, OffsetAndEpoch, RaftNode } from '@samsa/raft'
+import type { LogBatch, Moment, OffsetAndEpoch, RaftNode } from '@samsa/raft'
 import { imageRecords } from '../image/image-records.ts'
 import { encodeMetadataRecord } from '../records/record-serde.ts'
 import type { MetadataLoader } from './metadata-loader.ts'
 
-/** Loads committed records, and writes snapshots when they are due. Nodes of all roles do this. */
+/**
+ * Loads committed records, and writes snapshots when they are due. Nodes of all roles do this.
+ * Thousands of records take several steps, so that the node serves its clients in between.
+ */
 export class CommittedMetadata {
   readonly #raft: RaftNode
   readonly #loader: MetadataLoader
+  #highWatermark = 0
+  /** A load that has paused. */
+  #loading: Generator<void, void> | undefined
   #bytesSinceSnapshot = 0
   #lastSnapshotMs = 0
 
@@ -16,21 +22,31 @@ export class CommittedMetadata {
     this.#loader = loader
   }
 
+  /** The records below it are committed and published. */
+  get publishedOffset(): number {
+    return Math.min(this.#loader.nextOffset, this.#highWatermark)
+  }
+
   start(now: Moment): void {
     this.#lastSnapshotMs = now.steadyMs
   }
 
   loadSnapshot(): void {
+    this.finishLoad()
     const snapshot = this.#raft.snapshot()
     if (snapshot !== undefined) this.#loader.loadSnapshot(snapshot.id, snapshot.content)
   }
 
-  /** Publishes the records below `highWatermark`. */
-  load(highWatermark: number): void {
-    const from = Math.max(this.#loader.nextOffset, this.#raft.startOffset)
-    this.#loader.loadBatches(
-      counted(this.#raft.read(from, highWatermark), (size) => (this.#bytesSinceSnapshot += size)),
-    )
+  /** Does one step towards publishing the records below the latest `highWatermark`. */
+  load(highWatermark = this.#highWatermark): void {
+    this.#highWatermark = highWatermark
+    if (this.#isBehind) this.#loading ??= this.#loader.loadInSteps(this.#readCommitted())
+    if (this.#loading?.next().done === true) this.#loading = undefined
+  }
+
+  /** Completes a load that has paused. */
+  finishLoad(): void {
+    while (this.#loading !== undefined) this.load()
   }
 
   maybeSnapshot(now: Moment): void {
@@ -57,26 +73,31 @@ export class CommittedMetadata {
     this.#lastSnapshotMs = now.steadyMs
   }
 
-  /** The latest time for the next call of `maybeSnapshot`. */
-  nextSnapshotMs(): number {
+  /** The latest time for the next calls of `load` and `maybeSnapshot`. */
+  nextWakeMs(now: Moment): number {
+    if (this.#isBehind) return now.steadyMs
     const { maxIntervalMs } = this.#raft.snapshotPolicy
     return this.#isComplete && maxIntervalMs > 0 && this.#bytesSinceSnapshot > 0
       ? this.#lastSnapshotMs + maxIntervalMs
       : Infinity
   }
 
+  /** All at once, because a snapshot of the leader can replace the log during a pause. */
+  #readCommitted(): LogBatch[] {
+    const from = Math.max(this.#loader.nextOffset, this.#raft.startOffset)
+    const batches = [...this.#raft.read(from, this.#highWatermark)]
+    for (const { sizeBytes } of batches) this.#bytesSinceSnapshot += sizeBytes
+    return batches
+  }
+
+  get #isBehind(): boolean {
+    return this.#loader.nextOffset < this.#highWatermark
+  }
+
   /** Whether the image can be saved. Only further records change this. */
   get #isComplete(): boolean {
-    return !this.#loader.inTransaction && this.#loader.image.features.metadataVersion !== undefined
-  }
-}
-
-function* counted<T extends { readonly sizeBytes: number }>(
-  batches: Iterable<T>,
-  count: (bytes: number) => void,
-): IterableIterator<T> {
-  for (const batch of batches) {
-    count(batch.sizeBytes)
-    yield batch
+    const { inTransaction, image } = this.#loader
+    const isBetweenChanges = this.#loading === undefined && !inTransaction
+    return isBetweenChanges && image.features.metadataVersion !== undefined
   }
 }

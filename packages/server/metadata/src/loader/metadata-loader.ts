@@ -9,6 +9,9 @@ import { decodeMetadataRecord } from '../records/record-serde.ts'
 import type { ClearSecrets } from './clear-secrets.ts'
 import type { Manifest, MetadataPublisher } from './publisher.ts'
 
+/** So many records take a few milliseconds to encode or to load. */
+export const RECORDS_PER_STEP = 1000
+
 /** Sees the records of the log one by one, but not those of a snapshot. */
 export interface RecordObserver {
   /** `state` does not have the record yet. */
@@ -102,13 +105,26 @@ export class MetadataLoader {
    * Loads the batches that follow the last loaded one. Publishes one image, after the last batch.
    */
   loadBatches(batches: Iterable<LogBatch>): void {
+    Array.from(this.loadInSteps(batches))
+  }
+
+  /**
+   * Like `loadBatches`, but pauses after every `RECORDS_PER_STEP` records. Until it ends, `image`
+   * stays the same, and the caller must neither load anything else nor fork.
+   */
+  *loadInSteps(batches: Iterable<LogBatch>): Generator<void, void> {
     let last: LogBatch | undefined
+    let count = 0
     for (const batch of batches) {
       last = batch
       this.#pendingBatches++
       this.#pendingBytes += batch.sizeBytes
-      if (batch.kind === 'data') for (const record of decodeRecords(batch)) this.#replay(record)
-      else this.#applyControl(batch)
+      if (batch.kind === 'control') this.#applyControl(batch)
+      else
+        for (const record of decodeRecords(batch)) {
+          this.#replay(record)
+          if (++count % RECORDS_PER_STEP === 0) yield
+        }
       this.observer?.afterBatch(batch)
     }
     if (last === undefined) return

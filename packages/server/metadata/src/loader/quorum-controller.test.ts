@@ -14,7 +14,7 @@ import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { encodeMetadataRecord } from '../records/record-serde.ts'
 import { controllerOptions, ScriptedController, uuidOf } from '../testing/scripted-controller.ts'
-import { MetadataLoader } from './metadata-loader.ts'
+import { MetadataLoader, RECORDS_PER_STEP } from './metadata-loader.ts'
 import { QuorumController } from './quorum-controller.ts'
 import type { ControllerOutcome } from './quorum-controller.ts'
 
@@ -108,15 +108,21 @@ class Node {
     return effects
   }
 
+  /** Ticks once, and returns whether the controller asks for another tick at once. */
+  step(): boolean {
+    const effects = this.run(this.controller.tick(this.now))
+    return effects.some((effect) => effect.do === 'wake' && effect.atMs <= this.nowMs)
+  }
+
   start(): this {
     this.run(this.controller.start(this.now))
     this.flush()
     return this
   }
 
-  createTopic(name: string): ControllerOutcome<unknown>[] {
+  createTopic(name: string, numPartitions = 1): ControllerOutcome<unknown>[] {
     const results: ControllerOutcome<unknown>[] = []
-    const topics = [{ name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }]
+    const topics = [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] }]
     this.run(
       this.controller.submit(
         this.now,
@@ -182,6 +188,35 @@ function received<S extends MessageSchema>(
   input: Input<S>,
 ): Message<S> {
   return decodeMessage(schema, version, Buffer.concat(encodeMessage(schema, version, input)))
+}
+
+function leaderOfTwo(): Node {
+  const node = new Node(new MemoryLog(), new MemoryDisk(), [1, 2])
+  const sent: RaftEffect[] = node.run(node.controller.start(node.now))
+  node.nowMs = 5000
+  sent.push(...node.run(node.controller.tick(node.now)))
+  for (let round = 0; round < 2; round++) {
+    const vote = sent.findLast((effect) => effect.do === 'send' && effect.request.api === 'Vote')
+    assert(vote?.do === 'send')
+    const partitions = [{ leaderId: -1, leaderEpoch: node.raft.epoch, voteGranted: true }]
+    const body = received(VoteResponse, 2, {
+      topics: [{ topicName: '__cluster_metadata', partitions }],
+    })
+    sent.push(...node.run(node.controller.onResponse(node.now, vote.id, { api: 'Vote', body })))
+  }
+  assert.equal(node.controller.isActive, true)
+  return node
+}
+
+/** The other voter begins an election. */
+function depose(node: Node): void {
+  const partitions = [{ replicaId: 2, replicaEpoch: 9, lastOffset: 0, lastOffsetEpoch: 0 }]
+  const body = received(VoteRequest, 2, {
+    clusterId: 'cluster',
+    topics: [{ topicName: '__cluster_metadata', partitions }],
+  })
+  node.run(node.controller.request(node.now, { api: 'Vote', apiVersion: 2, body }, 1))
+  assert.equal(node.controller.isActive, false)
 }
 
 function contents(loader: MetadataLoader): string[] {
@@ -271,29 +306,10 @@ describe('the quorum controller', () => {
   })
 
   test('rejects pending operations when another controller becomes active', () => {
-    const node = new Node(new MemoryLog(), new MemoryDisk(), [1, 2])
-    const sent: RaftEffect[] = node.run(node.controller.start(node.now))
-    node.nowMs = 5000
-    sent.push(...node.run(node.controller.tick(node.now)))
-    for (let round = 0; round < 2; round++) {
-      const vote = sent.findLast((effect) => effect.do === 'send' && effect.request.api === 'Vote')
-      assert(vote?.do === 'send')
-      const partitions = [{ leaderId: -1, leaderEpoch: node.raft.epoch, voteGranted: true }]
-      const body = received(VoteResponse, 2, {
-        topics: [{ topicName: '__cluster_metadata', partitions }],
-      })
-      sent.push(...node.run(node.controller.onResponse(node.now, vote.id, { api: 'Vote', body })))
-    }
-    assert.equal(node.controller.isActive, true)
+    const node = leaderOfTwo()
     const results = node.createTopic('a')
-    const partitions = [{ replicaId: 2, replicaEpoch: 9, lastOffset: 0, lastOffsetEpoch: 0 }]
-    const body = received(VoteRequest, 2, {
-      clusterId: 'cluster',
-      topics: [{ topicName: '__cluster_metadata', partitions }],
-    })
     assert.equal(results.length, 0)
-    node.run(node.controller.request(node.now, { api: 'Vote', apiVersion: 2, body }, 1))
-    assert.equal(node.controller.isActive, false)
+    depose(node)
     assert.deepEqual(results, [
       new Rejection('NOT_CONTROLLER', 'No controller appears to be active.'),
     ])
@@ -458,4 +474,69 @@ test('a tick appends the records of an expired session', () => {
   next.run(next.controller.tick(next.now))
   next.flush()
   assert.equal(next.loader.image.cluster.brokers.get(2)?.fenced, true)
+})
+
+describe('an operation with thousands of records', () => {
+  const PARTITIONS = 2.5 * RECORDS_PER_STEP
+
+  test('is encoded in steps, and the operations behind it see its records', () => {
+    const node = new Node().start()
+    node.register()
+    const { endOffset } = node.raft
+    const results = ['a', 'a', 'b', 'b'].map((name) => node.createTopic(name, PARTITIONS))
+    assert.deepEqual([node.step(), node.step(), node.raft.endOffset], [true, true, endOffset])
+    while (node.step()) node.flush()
+    node.flush()
+    while (node.step());
+    assert.deepEqual(
+      results.map((outcomes) => [outcomes.length, /already exists/.test(JSON.stringify(outcomes))]),
+      [
+        [1, false],
+        [1, true],
+        [1, false],
+        [1, true],
+      ],
+    )
+    assert.equal(node.loader.image.topics.byName.get('b')?.partitions.length, PARTITIONS)
+  })
+
+  test('is loaded in steps, and no response refers to it before it is published', () => {
+    const node = new Node().start()
+    node.register()
+    const results = node.createTopic('a', PARTITIONS)
+    while (node.step());
+    node.flush()
+    assert.equal(node.raft.highWatermark, node.raft.endOffset)
+    const again = node.createTopic('a')
+    const seen = () => [node.loader.image.topics.byName.size, results.length, again.length]
+    assert.deepEqual([node.step(), seen()], [true, [0, 0, 0]])
+    assert.deepEqual([node.step(), seen()], [false, [1, 1, 1]])
+  })
+
+  test('is written before a broker whose session expires meanwhile is fenced', () => {
+    const node = new Node().start()
+    node.register()
+    node.createTopic('a', PARTITIONS)
+    node.nowMs = 60_000
+    while (node.step());
+    const { cluster, topics } = node.controller.image
+    assert.equal(cluster.brokers.get(1)?.fenced, true)
+    const leaders = new Set(topics.byName.get('a')?.partitions.map(({ leader }) => leader))
+    assert.deepEqual([...leaders], [-1])
+  })
+
+  test('is rejected with those behind it if the leader changes before it is written', () => {
+    const node = leaderOfTwo()
+    const { endOffset } = node.raft
+    const records = Array.from({ length: PARTITIONS }, () => makeRecord('NoOpRecord', 0, {}))
+    const first: unknown[] = []
+    const operation = () => ({ records, atomic: true, response: undefined })
+    node.controller.submit(node.now, operation, (outcome) => first.push(outcome))
+    const results = [first, node.createTopic('b')]
+    depose(node)
+    while (node.step());
+    const rejection = new Rejection('NOT_CONTROLLER', 'No controller appears to be active.')
+    assert.deepEqual(results, [[rejection], [rejection]])
+    assert.equal(node.raft.endOffset, endOffset)
+  })
 })

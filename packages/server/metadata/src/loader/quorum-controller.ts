@@ -10,6 +10,7 @@ import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { encodeMetadataRecord } from '../records/record-serde.ts'
 import { CommittedMetadata } from './committed-metadata.ts'
+import { RECORDS_PER_STEP } from './metadata-loader.ts'
 import type { MetadataLoader } from './metadata-loader.ts'
 
 export interface QuorumControllerOptions {
@@ -47,6 +48,13 @@ interface Pending {
   readonly reject: () => void
 }
 
+/** A decision whose records are being encoded. */
+interface Draft {
+  readonly steps: Generator<void, readonly Uint8Array[] | undefined>
+  readonly write: (now: Moment, values: readonly Uint8Array[] | undefined) => readonly RaftEffect[]
+  readonly reject: () => void
+}
+
 const notController = new Rejection('NOT_CONTROLLER', 'No controller appears to be active.')
 
 /**
@@ -59,7 +67,8 @@ const MAX_ATOMIC_BYTES = 8 * 1024 * 1024 - 64 * 1024
  * Runs the controller of this node with its quorum (Kafka's QuorumController). An operation sees
  * all records that were appended before it. Its own records are appended and applied, and its
  * response is sent when they are committed and published. The methods return the effects that the
- * host has to carry out, in order.
+ * host has to carry out, in order. Thousands of records are encoded over several ticks, and all
+ * other decisions wait for that.
  *
  *     run(controller.submit(now, (c) => c.createTopics(context, request), (outcome) =>
  *     reply(outcome)))
@@ -71,6 +80,9 @@ export class QuorumController {
   readonly #controller: Controller
   /** The operations without a response, ordered by offset. */
   #pending: Pending[] = []
+  #draft: Draft | undefined
+  /** The operations that wait for the draft, in order. */
+  readonly #waiting: ((now: Moment) => readonly RaftEffect[])[] = []
   #activeEpoch = -1
   #lastAppendMs = 0
   #wakeAtMs = Infinity
@@ -113,8 +125,33 @@ export class QuorumController {
       done(notController)
       return []
     }
-    const { records, atomic, response, kraftVersion } = operation(this.#controller)
-    const values = encodeAll(records)
+    if (this.#draft !== undefined) {
+      this.#waiting.push((later) => this.submit(later, operation, done))
+      return []
+    }
+    const result = operation(this.#controller)
+    this.#draft = {
+      steps: encodeInSteps(result.records),
+      write: (later, values) => this.#write(later, result, values, done),
+      reject: () => done(notController),
+    }
+    return this.#settle(now, this.#continueDraft(now))
+  }
+
+  #continueDraft(now: Moment): readonly RaftEffect[] {
+    const draft = this.#draft
+    const step = draft?.steps.next()
+    if (draft === undefined || step?.done !== true) return []
+    this.#draft = undefined
+    return draft.write(now, step.value)
+  }
+
+  #write<R>(
+    now: Moment,
+    { records, atomic, response, kraftVersion }: ControllerResult<R>,
+    values: readonly Uint8Array[] | undefined,
+    done: (outcome: ControllerOutcome<R>) => void,
+  ): readonly RaftEffect[] {
     const atomicBytes = atomic
       ? (values ?? []).reduce((sum, value) => sum + value.length + 16, 0)
       : 0
@@ -127,14 +164,14 @@ export class QuorumController {
       kraftVersion === undefined ? [] : this.#raft.upgradeKRaftVersion(now, kraftVersion)
     const effects = [...upgrade, ...this.#append(now, records, values, atomic)]
     const offset = this.#raft.endOffset - 1
-    if (offset < this.#raft.highWatermark) done({ response })
+    if (offset < this.#committed.publishedOffset) done({ response })
     else
       this.#pending.push({
         offset,
         respond: () => done({ response }),
         reject: () => done(notController),
       })
-    return this.#settle(now, effects)
+    return effects
   }
 
   /** Call it when a flush is complete: all records below `endOffset` are durable. */
@@ -172,8 +209,9 @@ export class QuorumController {
     // The only voter wins an election within this tick. Until it is activated, its controller has
     // the state of its last leadership.
     const settled = this.#settle(now, this.#raft.tick(now))
-    const effects: RaftEffect[] = []
-    if (this.isActive) {
+    this.#publishCommitted(now)
+    const effects = [...this.#continueDraft(now)]
+    if (this.isActive && this.#draft === undefined) {
       for (;;) {
         const records = this.#controller.tick(now.steadyMs, now.wallMs)
         if (records.length === 0) break
@@ -185,9 +223,13 @@ export class QuorumController {
         effects.push(...this.#append(now, noOp, noOp.map(encodeMetadataRecord), true))
       }
     }
-    this.#committed.maybeSnapshot(now)
     this.#wakeAtMs = Infinity
-    return [...settled, ...this.#settle(now, effects)]
+    return [...settled, ...this.#settle(now, effects), ...this.#submitWaiting(now)]
+  }
+
+  /** Those behind a new draft wait again. */
+  #submitWaiting(now: Moment): readonly RaftEffect[] {
+    return this.#waiting.splice(0).flatMap((submit) => submit(now))
   }
 
   #append(
@@ -220,6 +262,8 @@ export class QuorumController {
       if (effect.do === 'snapshot') this.#committed.loadSnapshot()
       else if (effect.do === 'leader') {
         out.push(effect)
+        this.#draft?.reject()
+        this.#draft = undefined
         if (effect.isLocal) out.push(...this.#activate(now))
         else this.#rejectPending()
       } else if (effect.do === 'committed') {
@@ -227,7 +271,7 @@ export class QuorumController {
         out.push(effect)
       } else out.push(effect)
     }
-    const wakeAtMs = this.#nextWakeMs()
+    const wakeAtMs = this.#nextWakeMs(now)
     if (wakeAtMs < this.#wakeAtMs) {
       this.#wakeAtMs = wakeAtMs
       out.push({ do: 'wake', atMs: wakeAtMs })
@@ -248,6 +292,7 @@ export class QuorumController {
   #activate(now: Moment): readonly RaftEffect[] {
     const raft = this.#raft
     this.#activeEpoch = raft.epoch
+    this.#committed.finishLoad()
     const whole = this.#options.loader.fork()
     const from = Math.max(whole.nextOffset, raft.startOffset)
     whole.loadBatches(raft.read(from, raft.endOffset))
@@ -272,31 +317,38 @@ export class QuorumController {
     return effects
   }
 
-  #publishCommitted(now: Moment, highWatermark: number): void {
+  #publishCommitted(now: Moment, highWatermark?: number): void {
     this.#committed.load(highWatermark)
-    const responded = this.#pending.findIndex(({ offset }) => offset >= highWatermark)
+    const { publishedOffset } = this.#committed
+    const responded = this.#pending.findIndex(({ offset }) => offset >= publishedOffset)
     const ready = responded < 0 ? this.#pending : this.#pending.slice(0, responded)
     this.#pending = responded < 0 ? [] : this.#pending.slice(responded)
     for (const { respond } of ready) respond()
     this.#committed.maybeSnapshot(now)
   }
 
-  #nextWakeMs(): number {
-    const snapshot = this.#committed.nextSnapshotMs()
-    if (!this.isActive) return snapshot
+  #nextWakeMs(now: Moment): number {
+    if (this.#draft !== undefined || this.#waiting.length > 0) return now.steadyMs
+    const committedMs = this.#committed.nextWakeMs(now)
+    if (!this.isActive) return committedMs
     const idle = this.#options.maxIdleIntervalMs
     return Math.min(
-      snapshot,
+      committedMs,
       this.#controller.nextTickMs(),
       idle > 0 ? this.#lastAppendMs + idle : Infinity,
     )
   }
 }
 
-/** Undefined if a string from a client is too long for its record. */
-function encodeAll(records: readonly MetadataRecord[]): Uint8Array[] | undefined {
+/** Returns undefined if a string from a client is too long for its record. */
+function* encodeInSteps(records: readonly MetadataRecord[]): Draft['steps'] {
+  const values: Uint8Array[] = []
   try {
-    return records.map(encodeMetadataRecord)
+    for (const record of records) {
+      if (values.length % RECORDS_PER_STEP === 0 && records.length > RECORDS_PER_STEP) yield
+      values.push(encodeMetadataRecord(record))
+    }
+    return values
   } catch (error) {
     if (error instanceof ProtocolError) return undefined
     throw error

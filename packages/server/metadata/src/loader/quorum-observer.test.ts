@@ -7,7 +7,7 @@ import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { encodeMetadataRecord } from '../records/record-serde.ts'
 import { seededRandom, uuidOf } from '../testing/scripted-controller.ts'
-import { MetadataLoader } from './metadata-loader.ts'
+import { MetadataLoader, RECORDS_PER_STEP } from './metadata-loader.ts'
 import { QuorumObserver } from './quorum-observer.ts'
 
 const VERSION = makeRecord('FeatureLevelRecord', 0, { name: 'metadata.version', featureLevel: 33 })
@@ -119,4 +119,23 @@ test('a snapshot replaces the image of a node that fell behind', () => {
     [behind.topics, deleted, behind.loader.image.features.kraftVersion],
     ['t2', ['t1'], 1],
   )
+})
+
+test('thousands of records are loaded in steps, and published and saved together', () => {
+  const node = new Observed()
+  const count = 3.5 * RECORDS_PER_STEP
+  const noOps = Array.from({ length: count }, () => makeRecord('NoOpRecord', 0, {}))
+  node.commit(200, VERSION)
+  node.commit(2000, topic(1), ...noOps, topic(2))
+  node.commit(2000, topic(3))
+  const seen = Array.from({ length: 3 }, () => {
+    node.wakes.length = 0
+    node.run(2000, node.observer.tick(at(2000)))
+    return [node.topics, node.raft.snapshot()?.id.offset, node.wakes[0]]
+  })
+  assert.deepEqual(seen, [
+    ['', undefined, 2000],
+    ['t1,t2', count + 4, 2000],
+    ['t1,t2,t3', count + 4, 3000],
+  ])
 })

@@ -40,9 +40,8 @@ export class QuorumObserver {
 
   tick(now: Moment): readonly RaftEffect[] {
     this.#wakeAtMs = Infinity
-    const effects = this.#raft.tick(now)
-    this.#committed.maybeSnapshot(now)
-    return this.#settle(now, effects)
+    this.#load(now)
+    return this.#settle(now, this.#raft.tick(now))
   }
 
   #settle(now: Moment, effects: readonly RaftEffect[]): readonly RaftEffect[] {
@@ -50,16 +49,18 @@ export class QuorumObserver {
     for (const effect of effects) {
       if (effect.do === 'snapshot') this.#committed.loadSnapshot()
       else out.push(effect)
-      if (effect.do === 'committed') {
-        this.#committed.load(effect.highWatermark)
-        this.#committed.maybeSnapshot(now)
-      }
+      if (effect.do === 'committed') this.#load(now, effect.highWatermark)
     }
-    const wakeAtMs = this.#committed.nextSnapshotMs()
+    const wakeAtMs = this.#committed.nextWakeMs(now)
     if (wakeAtMs < this.#wakeAtMs) {
       this.#wakeAtMs = wakeAtMs
       out.push({ do: 'wake', atMs: wakeAtMs })
     }
     return out
+  }
+
+  #load(now: Moment, highWatermark?: number): void {
+    this.#committed.load(highWatermark)
+    this.#committed.maybeSnapshot(now)
   }
 }

@@ -28,6 +28,8 @@ export class Subscriptions {
   }
 
   replaceNames(before: Iterable<string>, after: Iterable<string>): void {
+    // Most changes of a member concern its assignment.
+    if (before === after) return
     for (const topic of before) this.#add(topic, -1, 0)
     for (const topic of after) this.#add(topic, 1, 0)
   }

@@ -66,12 +66,25 @@ async function measureLoads(): Promise<Map<string, number>> {
   ]
   await responseTo(encodeFrame(CreateTopicsRequest, 7, { topics, timeoutMs: 60_000 }))
   await responseTo(encodeFrame(FindCoordinatorRequest, 4, { keyType: 0, coordinatorKeys: ['g'] }))
+  // The first member of a node compiles the coordinator's code, whatever it subscribes to.
+  await node.settled()
+  await responseTo(subscription('first', ['small']))
   const tooLong = new Map<string, number>()
   for (const [name, load] of loads) {
     const waitMs = await load()
     if (isTooLong(waitMs)) tooLong.set(name, waitMs)
   }
   return tooLong
+}
+
+function subscription(groupId: string, subscribedTopicNames: readonly string[]): Buffer {
+  return encodeFrame(ConsumerGroupHeartbeatRequest, 1, {
+    groupId,
+    memberId: 'm',
+    rebalanceTimeoutMs: 60_000,
+    subscribedTopicNames,
+    topicPartitions: [],
+  })
 }
 
 /** Sends a frame and waits for the whole response. */
@@ -220,14 +233,8 @@ const lists = {
     v3AndBelowTransactionalId: 't',
     v3AndBelowTopics: names.slice(0, ALL_PARTITIONS).map((name) => ({ name, partitions: [0] })),
   }),
-  'subscribed topics': encodeFrame(ConsumerGroupHeartbeatRequest, 1, {
-    groupId: 'h',
-    memberId: 'm',
-    rebalanceTimeoutMs: 60_000,
-    // One decision of the coordinator takes all names, so 20,000 exceed the limit (docs/status.md).
-    subscribedTopicNames: names.slice(0, PARTITIONS),
-    topicPartitions: [],
-  }),
+  // One decision of the coordinator takes all names, so 20,000 exceed the limit (docs/status.md).
+  'subscribed topics': subscription('h', names.slice(0, PARTITIONS)),
   'groups to describe': encodeFrame(DescribeGroupsRequest, 5, { groups: names }),
   'groups to delete': encodeFrame(DeleteGroupsRequest, 2, { groupsNames: names }),
   'offsets of groups': encodeFrame(OffsetFetchRequest, 8, {

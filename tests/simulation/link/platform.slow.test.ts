@@ -85,6 +85,16 @@ test('a share group follows a reset, and reports what it would deliver again', (
     assert.equal(await valueOf(ours, WORKERS, 'errors.deadletterqueue.topic.name'), '')
   }))
 
+test('a promotion that ignores the workers of a share group reports what it would deliver again', () =>
+  withLink(async ({ source, theirs, links, round }) => {
+    await set(theirs, WORKERS, 'share.auto.offset.reset', 'earliest')
+    await work(source, [1])
+    await links.setState('old', [], { state: 'promoting', ignoresConsumers: true })
+    await round()
+    assert.equal(await stateOf(links), 'promoting')
+    assert.match(await losses(links), /workers would get \d finished records? of orders-0 again/)
+  }))
+
 test('a share group that has never read gets the waiting records here too', () =>
   withLink(async ({ source, target, theirs, ours, links, round }) => {
     const reset = 'share.auto.offset.reset'

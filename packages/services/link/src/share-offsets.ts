@@ -81,7 +81,7 @@ export class ShareOffsetCopier {
       // An earlier round may have seen the group without a lag.
       const isStillDone = ours <= highest && ours === this.#copied.get(id)
       const known = Math.max(first, isStillDone ? ours : 0)
-      if (known < highest && group.state === 'Empty') {
+      if (known < highest && countsAsStopped(round, group, place.topic)) {
         const what = `would get ${counted(highest - known, 'finished record')} of ${key} again`
         lose(round, group, place.topic, what)
       }
@@ -98,19 +98,20 @@ export class ShareOffsetCopier {
    * more, and are read once whenever a group has stopped.
    */
   async #firstWaiting(
-    { source }: Round,
-    { groupId, state }: GroupListing,
+    round: Round,
+    group: GroupListing,
     key: string,
     { startOffset, lag }: SharePartitionOffset,
     highest: number,
   ): Promise<number> {
     if (lag === 0) return highest
-    if (highest === startOffset || state !== 'Empty') return startOffset
-    const [id, asked] = [`${key} ${groupId}`, `${startOffset} ${highest}`]
+    const place = parsePartitionKey(key)
+    if (highest === startOffset || !countsAsStopped(round, group, place.topic)) return startOffset
+    const [id, asked] = [`${key} ${group.groupId}`, `${startOffset} ${highest}`]
     const known = this.#read.get(id)
     if (known?.asked === asked) return known.offset
-    const share = { group: groupId, ...parsePartitionKey(key), offset: startOffset }
-    const { offset } = await readShareProgress(source.cluster, share, {})
+    const share = { group: group.groupId, ...place, offset: startOffset }
+    const { offset } = await readShareProgress(round.source.cluster, share, {})
     this.#read.set(id, { asked, offset })
     return offset
   }
@@ -132,6 +133,12 @@ async function readOffsets(
     else offsets.set(groupId, outcome instanceof Error ? new Map() : outcome.all())
   }
   return offsets
+}
+
+/** A promotion that ignores the members takes the group as it is now. */
+function countsAsStopped({ mirrors }: Round, { state }: GroupListing, topic: string): boolean {
+  const mirror = mirrors.get(topic)
+  return state === 'Empty' || (mirror?.state === 'promoting' && mirror.ignoresConsumers === true)
 }
 
 /** What the workers at the source acknowledge after a promotion would be delivered again. */

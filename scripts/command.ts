@@ -9,7 +9,10 @@ export const root = fileURLToPath(new URL('..', import.meta.url))
 export const compileCache =
   process.env['NODE_COMPILE_CACHE'] ?? `${root}node_modules/.cache/samsa-compile`
 
-/** Runs a program with our output, from the repository's root; resolves to its exit code. */
+/**
+ * Runs a program with our output, from the repository's root; resolves to its exit code. It is ended
+ * if this process exits first.
+ */
 export function run(program: string, args: readonly string[]): Promise<number> {
   return new Promise((resolve) => {
     const child = spawn(program, args, {
@@ -17,6 +20,9 @@ export function run(program: string, args: readonly string[]): Promise<number> {
       stdio: 'inherit',
       env: { ...process.env, NODE_COMPILE_CACHE: compileCache },
     })
+    const stop = (): void => void child.kill()
+    process.once('exit', stop)
+    child.on('close', () => process.off('exit', stop))
     child.on('error', (error) => {
       console.error(`${program}: ${error.message}`)
       resolve(127)

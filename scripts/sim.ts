@@ -57,6 +57,8 @@ async function inProcesses(): Promise<void> {
     `${jobs}`,
     ...modeArguments,
   ]
+  // A signal alone would leave the workers running.
+  process.once('SIGTERM', () => process.exit(143))
   if (values.trace) passed.push('--trace')
   if (values.bail) passed.push('--bail')
   const codes = await Promise.all(

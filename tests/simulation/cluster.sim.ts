@@ -1,7 +1,7 @@
 import type { Scenario } from '@samsa/sim'
 import { assert, present, Prng } from '@samsa/stdx'
 import { Clients } from './cluster/clients.ts'
-import type { Workload } from './cluster/clients.ts'
+import type { ClientProcess, Workload } from './cluster/clients.ts'
 import { emptyContents, offsetLister, readToEnd, tailingConsumer } from './cluster/consumers.ts'
 import { FaultSchedule } from './cluster/fault-schedule.ts'
 import type { Fault } from './cluster/fault-schedule.ts'
@@ -126,9 +126,11 @@ export async function runCluster(
   const contents = new Map(
     AUDITED.filter((topic) => topics.includes(topic)).map((topic) => [topic, emptyContents(topic)]),
   )
-  await clients.run('audit', async (process) => {
+  const audit = async (process: ClientProcess): Promise<void> => {
     for (const [topic, seen] of contents) await readToEnd(clients, process, topic, seen)
-  })
+  }
+  // A longer run has more to read, and a store returns it in tiny chunks.
+  await clients.run('audit', audit, 2 * recoveryMs)
   for (const check of checks) check((topic) => present(contents.get(topic), 'the topic is audited'))
   await variant?.finish(clients)
   cluster.print?.(

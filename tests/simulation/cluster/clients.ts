@@ -56,10 +56,14 @@ export class Clients {
   }
 
   /** Runs a program to its end. */
-  async run(name: string, program: (process: ClientProcess) => Promise<void>): Promise<void> {
+  async run(
+    name: string,
+    program: (process: ClientProcess) => Promise<void>,
+    limitMs = 60_000,
+  ): Promise<void> {
     this.#machine(name, program)
     assert(
-      await this.cluster.simulation.until(() => !this.running.has(name), 60_000),
+      await this.cluster.simulation.until(() => !this.running.has(name), limitMs),
       `no recovery: the client ${name} does not end`,
     )
   }

@@ -7,6 +7,7 @@ import { makeRecord } from '../records/make-record.ts'
 import type { MetadataRecord } from '../records/metadata-record.ts'
 import { encodeMetadataRecord } from '../records/record-serde.ts'
 import { seededRandom, uuidOf } from '../testing/scripted-controller.ts'
+import { CommittedMetadata } from './committed-metadata.ts'
 import { MetadataLoader, RECORDS_PER_STEP } from './metadata-loader.ts'
 import { QuorumObserver } from './quorum-observer.ts'
 
@@ -138,4 +139,18 @@ test('thousands of records are loaded in steps, and published and saved together
     ['t1,t2', count + 4, 2000],
     ['t1,t2,t3', count + 4, 3000],
   ])
+})
+
+test('a load that has paused does not replace the image of a newer snapshot', () => {
+  const node = new Observed()
+  const noOps = Array.from({ length: RECORDS_PER_STEP }, () => makeRecord('NoOpRecord', 0, {}))
+  node.commit(200, VERSION, topic(1), ...noOps)
+  const loader = new MetadataLoader()
+  const behind = new CommittedMetadata(node.raft, loader)
+  behind.load(node.raft.highWatermark)
+  node.run(200, node.observer.tick(at(200)))
+  node.commit(2000, topic(2))
+  behind.loadSnapshot()
+  behind.load()
+  assert.deepEqual([...loader.image.topics.byName.keys()].sort(), ['t1', 't2'])
 })

@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 
-import { decodeMessage, encodeMessage, Rejection, VoteRequest, VoteResponse } from '@samsa/protocol'
+import {
+  decodeMessage,
+  encodeMessage,
+  FetchRequest,
+  Rejection,
+  VoteRequest,
+  VoteResponse,
+} from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { MemoryLog, QuorumStateFile, RaftNode, SnapshotStore, usualTiming } from '@samsa/raft'
 import type { Moment, RaftEffect } from '@samsa/raft'
@@ -21,6 +28,7 @@ import type { ControllerOutcome } from './quorum-controller.ts'
 /** A single voter uses no random numbers. */
 const random = { bytes: (length: number) => new Uint8Array(length), below: () => 0 }
 const WALL_MS = 1_700_000_000_000
+const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
 const context: ControllerContext = { nowMs: 0, apiVersion: 7 }
 
@@ -192,9 +200,14 @@ function received<S extends MessageSchema>(
 
 function leaderOfTwo(): Node {
   const node = new Node(new MemoryLog(), new MemoryDisk(), [1, 2])
-  const sent: RaftEffect[] = node.run(node.controller.start(node.now))
-  node.nowMs = 5000
-  sent.push(...node.run(node.controller.tick(node.now)))
+  node.run(node.controller.start(node.now))
+  return elect(node)
+}
+
+/** The node begins an election, and the other voter votes for it. */
+function elect(node: Node): Node {
+  node.nowMs += 5000
+  const sent = node.run(node.controller.tick(node.now))
   for (let round = 0; round < 2; round++) {
     const vote = sent.findLast((effect) => effect.do === 'send' && effect.request.api === 'Vote')
     assert(vote?.do === 'send')
@@ -206,6 +219,21 @@ function leaderOfTwo(): Node {
   }
   assert.equal(node.controller.isActive, true)
   return node
+}
+
+/** The other voter has the whole log, which commits it. */
+function replicate(node: Node): void {
+  const { epoch, endOffset } = node.raft
+  const partitions = [
+    { currentLeaderEpoch: epoch, fetchOffset: endOffset, lastFetchedEpoch: epoch },
+  ]
+  const body = received(FetchRequest, 17, {
+    replicaState: { replicaId: 2 },
+    topics: [{ topicId: METADATA_TOPIC_ID, partitions }],
+  })
+  node.flush()
+  node.run(node.controller.request(node.now, { api: 'Fetch', apiVersion: 17, body }, 1))
+  assert.equal(node.raft.highWatermark, endOffset)
 }
 
 /** The other voter begins an election. */
@@ -511,6 +539,21 @@ describe('an operation with thousands of records', () => {
     const seen = () => [node.loader.image.topics.byName.size, results.length, again.length]
     assert.deepEqual([node.step(), seen()], [true, [0, 0, 0]])
     assert.deepEqual([node.step(), seen()], [false, [1, 1, 1]])
+  })
+
+  test('is loaded to its end before the controller becomes active', () => {
+    const node = leaderOfTwo()
+    const records = [
+      makeRecord('BeginTransactionRecord', 0, { name: null }),
+      makeRecord('TopicRecord', 0, { name: 'a', topicId: uuidOf(9) }),
+      ...Array.from({ length: PARTITIONS }, () => makeRecord('NoOpRecord', 0, {})),
+      makeRecord('EndTransactionRecord', 0, {}),
+    ]
+    node.run(node.raft.append(node.now, records.map(encodeMetadataRecord), true).effects)
+    replicate(node)
+    depose(node)
+    assert.equal(node.loader.inTransaction, true)
+    assert.deepEqual([...elect(node).controller.image.topics.byName.keys()], ['a'])
   })
 
   test('is written before a broker whose session expires meanwhile is fenced', () => {

@@ -74,7 +74,7 @@ export const jobs: readonly Job[] = [
   suitesJob('installed:workers', `--installed --target samsa ${WITH_WORKERS.join(' ')}`),
   // What docs/internals/verification.md lists as unexplained.
   repeated('chaos-smoke', '--light chaos-smoke'),
-  repeated('librdkafka', '--target samsa librdkafka-tests-classic', 'CLIENT_TESTS=0033,0115'),
+  repeated('librdkafka', '--target samsa librdkafka-tests-classic', 'CLIENT_TESTS=0033,0107'),
   repeated('librdkafka-secured', '--target samsa librdkafka-tests-secured', 'CLIENT_TESTS=0142'),
   repeated('static-member', '--target kafka client-groups', 'CLIENT_SCENES=static,static-modern'),
   ...shards('suites', 16, suiteNames, (name) => suite(`suite:${name}`, '--nightly', name)),

@@ -47,18 +47,23 @@ export async function buildConfluent(): Promise<void> {
   const librdkafka = join(confluentDir, 'deps/librdkafka')
   rmSync(librdkafka, { recursive: true, force: true })
   cpSync(join(cacheDir, 'package/deps/librdkafka'), librdkafka, { recursive: true })
-  const script = [
-    'make -C deps/librdkafka clean || true',
-    '(cd deps/librdkafka && CFLAGS=-fPIC CXXFLAGS=-fPIC ./configure --disable-sasl --disable-ssl --disable-curl --enable-static && make libs)',
-    'mkdir -p build/deps',
-    'cp deps/librdkafka/src/librdkafka.a build/deps/librdkafka-static.a',
-    'cp deps/librdkafka/src-cpp/librdkafka++.a build/deps/librdkafka++.a',
-    'gyp="$(npm root -g)/npm/node_modules/node-gyp/bin/node-gyp.js"',
-    'node "$gyp" configure --nodedir="$(dirname "$(dirname "$(node -p process.execPath)")")"',
-    'BUILD_LIBRDKAFKA=0 make -C build BUILDTYPE=Release || true',
-    // The package's own link step leaves out what this librdkafka needs.
-    'g++ -shared -pthread -o build/Release/confluent-kafka-javascript.node -Wl,--start-group $(find build/Release/obj.target -name "*.o") ' +
-      'build/deps/librdkafka++.a build/deps/librdkafka-static.a -lz -lzstd -lrt -ldl -lm -Wl,--end-group',
-  ].join(' && ')
-  await mustRun('sh', ['-c', script], inPackage)
+  const configure = './configure --disable-sasl --disable-ssl --disable-curl'
+  await mustRun('sh', ['-c', `make clean && ${configure} && make libs`], {
+    cwd: librdkafka,
+    timeoutMs: TIMEOUT_MS,
+  })
+  const libraries = ['src', 'src-cpp'].map((name) => join(librdkafka, name))
+  // npm has node-gyp, and puts it on the PATH of what it runs.
+  await mustRun('npm', ['exec', '--no-workspaces', '--prefix', '.', '-c', 'node-gyp rebuild'], {
+    ...inPackage,
+    env: {
+      ...process.env,
+      // The headers of this Node, which need not be the machine's.
+      npm_config_nodedir: dirname(dirname(process.execPath)),
+      // The package's own build of librdkafka would download sources.
+      BUILD_LIBRDKAFKA: '0',
+      CXXFLAGS: libraries.map((path) => `-I${path}`).join(' '),
+      LDFLAGS: libraries.map((path) => `-L${path} -Wl,-rpath,${path}`).join(' '),
+    },
+  })
 }

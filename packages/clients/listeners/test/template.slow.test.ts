@@ -173,8 +173,9 @@ test('a request with an aborted signal is not sent, and one that is aborted late
   controller.abort()
   await assert.rejects(request, { name: 'AbortError' })
   await app.template.flush()
-  const inbox = mock.calls[0]?.this as AbortSignal
-  assert.deepEqual(getEventListeners(inbox, 'abort'), [])
+  const signals = new Set(mock.calls.map((call) => call.this as AbortSignal))
+  assert.ok(signals.size > 1, 'the request listens to the inbox as well as to its caller')
+  for (const signal of signals) assert.deepEqual(getEventListeners(signal, 'abort'), [])
 })
 
 test('bytes of another realm, as under Jest, are sent as they are, but other typed arrays are not', async (t) => {

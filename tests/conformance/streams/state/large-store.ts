@@ -52,7 +52,9 @@ builder.stream('large-input').process(
   }),
   { stores: [large] },
 )
-const config = { bootstrapServers, stateDir, applicationId: 'large' }
+// Otherwise V8's young generation, and the dead buffers that it holds, take more than the store.
+const youngGenerationLimitEnabled = true
+const config = { bootstrapServers, stateDir, applicationId: 'large', youngGenerationLimitEnabled }
 
 {
   const kafka = new Kafka({ bootstrapServers })

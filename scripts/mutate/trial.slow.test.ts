@@ -25,6 +25,11 @@ test('a planted fault fails the test that covers it, and the test passes without
   assert.deepEqual([found.outcome, found.test], ['failed', RING_TEST])
 })
 
+test('a test is found that reaches a source only through another package', () => {
+  const tests = findTests('packages/clients/client/src/consumer/consumer.ts', loadSources())
+  assert.ok(tests.includes('packages/clients/client/test/commit-order.test.ts'))
+})
+
 test('a fault that makes a test run for ever is ended', async () => {
   const sources = loadSources()
   const at = sources.get(RING)?.text.indexOf('export class') ?? 0

@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
+import { relative } from 'node:path'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
+import { fileURLToPath } from 'node:url'
 
 import { compileCache, root } from '../command.ts'
 import { hasHooksAtTop, needsOwnProcess } from '../test-isolation.ts'
@@ -40,12 +42,14 @@ export interface Trial {
 }
 
 /**
- * The test files of a source's package that import it, directly or through others, nearest first.
+ * The test files of a source's package that import it, nearest first: directly, or through other
+ * files or packages, such as the client that `@samsa/testing` hands out.
  */
 export function findTests(path: string, sources: ReadonlyMap<string, Source>): string[] {
   const importers = new Map<string, string[]>()
   for (const source of sources.values()) {
-    for (const { file, typeOnly } of source.imports) {
+    if (source.package === undefined) continue
+    for (const { from, file = entryOf(from), typeOnly } of source.imports) {
       if (file !== undefined && !typeOnly)
         importers.set(file, [...(importers.get(file) ?? []), source.path])
     }
@@ -56,6 +60,12 @@ export function findTests(path: string, sources: ReadonlyMap<string, Source>): s
   for (const file of reached)
     for (const importer of importers.get(file) ?? []) reached.add(importer)
   return [...reached].filter((file) => isPortableTest(file) && sources.get(file)?.package === home)
+}
+
+/** The file behind a name such as `@samsa/client/toolkit`, from the root. */
+function entryOf(specifier: string): string | undefined {
+  if (!specifier.startsWith('@samsa/')) return undefined
+  return relative(root, fileURLToPath(import.meta.resolve(specifier)))
 }
 
 /** Runs test files in their order, until one fails or takes longer than `limitMs` allows. */

@@ -1,8 +1,9 @@
-import { basename } from 'node:path'
+import { basename, dirname } from 'node:path'
 
 import { EXCUSED_AT_NIGHT, whyNotOnThree } from '../../tests/exclusions.ts'
 import { suites } from '../../tests/suites.ts'
 import { cores, sampledPackages } from '../mutate/packages.ts'
+import { packageFolders } from '../workspace.ts'
 
 export interface Job {
   readonly name: string
@@ -38,7 +39,11 @@ const FAIRNESS_TEST = 'packages/server/broker/test/load/one-client.slow.test.ts'
 const DELIVERY_TESTS = 'tests/e2e/delivery/stress/*.test.ts'
 
 export const jobs: readonly Job[] = [
-  job('invariants', 'scripts/mutate.ts --rules'),
+  // Together they take hours, and a stop loses the job that runs.
+  ...Array.from(new Set(packageFolders.values().map(dirname)), (group) => ({
+    ...job(`invariants:${basename(group)}`, `scripts/mutate.ts --rules ${group}`),
+    shard: 'invariants',
+  })),
   ...cores.map((core) => job(`mutants-${basename(core)}`, `scripts/mutate.ts ${core} --limit 0.1`)),
   // The limit holds for the sum of a job's packages, since 20 faults are few.
   ...Array.from(

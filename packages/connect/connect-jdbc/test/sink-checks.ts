@@ -136,7 +136,9 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     const put = await rig.sink()
     // So many runs would be condensed in a table without constraints.
     const noise = Array.from({ length: 20 }, (_, n): Entry => [9, n % 2 ? null : item('n')])
-    await put([...noise, [3, item('c', 2)], [1, null], [5, item('a', 4)], [2, item('b')]])
+    // In another order this would lose row 4, and violate no constraint.
+    await put([...noise, [3, item('c', 2)], [1, null]])
+    await put([...noise, [5, item('a', 4)], [2, item('b')]])
     const expected = ['2|b|null', '3|c|2', '4|d|3', '5|a|4']
     assert.deepEqual(await rig.rows(), expected)
     const impatient = await rig.sink(IMPATIENT)

@@ -14,6 +14,7 @@
 //   --smoke   plants those of smoke.json; none may survive, and with --strict none may be outdated
 import { hash } from 'node:crypto'
 import { globSync, readFileSync } from 'node:fs'
+import { basename } from 'node:path'
 import { parseArgs } from 'node:util'
 
 import { root } from './command.ts'
@@ -150,7 +151,7 @@ function report(fault: Mutant, { outcome, test }: Trial): void {
   if (outcome === 'failed') caughtBy[key] = test
   else {
     // The second line is the key for explained.json.
-    const verdict = outcome === 'passed' ? 'survived' : outcome
+    const verdict = outcome === 'passed' ? 'survived' : `${outcome} in ${basename(test)}`
     console.log(`${verdict}  ${fault.path}:${fault.line}  ${fault.kind}\n  ${JSON.stringify(key)}`)
   }
 }

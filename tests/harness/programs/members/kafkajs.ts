@@ -1,9 +1,9 @@
 // A member of a group, by kafkajs. It says what it gets, gives up, reads and commits, a line each;
 // it leaves when its input ends.
 import { Kafka, logLevel } from 'kafkajs'
+import { flush, say } from './say.ts'
 
 const [bootstrap = '', groupId = '', topic = ''] = process.argv.slice(2)
-const say = (...parts: unknown[]): void => void process.stdout.write(`${parts.join(' ')}\n`)
 const kafka = new Kafka({ clientId: 'kafkajs', brokers: [bootstrap], logLevel: logLevel.NOTHING })
 const consumer = kafka.consumer({ groupId, sessionTimeout: 6000, heartbeatInterval: 1000 })
 let own: readonly number[] = []
@@ -23,6 +23,7 @@ await consumer.run({
   autoCommit: false,
   async eachMessage({ partition, message }) {
     say('r', partition, message.offset)
+    await flush()
     const next = String(Number(message.offset) + 1)
     try {
       await consumer.commitOffsets([{ topic, partition, offset: next }])

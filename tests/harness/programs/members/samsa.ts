@@ -2,10 +2,10 @@
 // each; it leaves when its input ends.
 import { Kafka, assignors } from '@samsa/client'
 import type { AssignorName, Assignor, TopicPartition } from '@samsa/client'
+import { flush, say } from './say.ts'
 
 const [bootstrapServers = '', groupId = '', topic = '', protocol = 'range', instance = '-'] =
   process.argv.slice(2)
-const say = (...parts: unknown[]): void => void process.stdout.write(`${parts.join(' ')}\n`)
 
 /**
  * `kafkajs`: our round robin under the name of kafkajs's, so that both can be in one group, led by
@@ -50,6 +50,7 @@ while (!isLeaving) {
     const records = await consumer.poll({ timeoutMs: 100 })
     if (records.isEmpty) continue
     for (const { partition, offset } of records) say('r', partition, offset)
+    await flush()
     const offsets = records.partitions.map(({ partition, nextOffset }) => ({
       topic,
       partition,

@@ -20,7 +20,7 @@ test('named pipes block no thread', { skip: process.platform === 'win32' }, asyn
   using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-pipes-'))
   const file = join(folder.path, 'pipe')
   execFileSync('mkfifo', [file])
-  await using kafka = await startKafka({ topics: ['lines'] })
+  await using kafka = await startKafka({ topics: ['lines', 'short'] })
   await using connect = await testConnect(kafka, {
     properties: { 'value.converter': 'StringConverter', 'connector.file.directories': folder.path },
   })
@@ -51,6 +51,27 @@ test('named pipes block no thread', { skip: process.platform === 'win32' }, asyn
     await connect.until(() => text.endsWith('c\n'))
     assert.equal(text, `${values.join('\n')}\n`)
   })
+
+  const skip = process.platform !== 'linux' && 'other systems write less at once'
+  await t.test(
+    'a full one ends with a whole line, so that sinks can share it',
+    { skip },
+    async () => {
+      const shared = join(folder.path, 'shared')
+      execFileSync('mkfifo', [shared])
+      const fd = openSync(shared, constants.O_RDWR | constants.O_NONBLOCK)
+      const reader = new Socket({ fd, writable: false })
+      t.after(() => reader.destroy())
+      // Each read empties the pipe.
+      const reads: string[] = []
+      reader.on('data', (bytes) => reads.push(bytes.toString()))
+      const records = Array.from({ length: 300 }, () => ({ value: 'x'.repeat(999) }))
+      await kafka.produce('short', records)
+      await create('short', { 'connector.class': 'FileStreamSink', topics: 'short', file: shared })
+      await connect.until(() => reads.join('').length === 300_000)
+      assert.deepEqual(new Set(reads.map((text) => text.at(-1))), new Set('\n'))
+    },
+  )
 
   await t.test("a sink needs none of libuv's threads", async () => {
     const [unopened, copy] = [join(folder.path, 'unopened'), join(folder.path, 'copy')]

@@ -5,18 +5,15 @@ import type { Transcript } from '../../harness/suite.ts'
 import type { Platform } from './platform.ts'
 
 const GAUGES = ['heapMib', 'residentMib', 'sockets', 'otherDescriptors', 'threads'] as const
-type Gauge = (typeof GAUGES)[number]
-type Sample = Record<Exclude<Gauge, 'threads'>, number> & { threadIds: ReadonlySet<string> }
+export type Sample = Record<(typeof GAUGES)[number], number>
 
 /**
- * The median of the samples. Threads count only if they are in all of them, since those for
- * compaction and for a slow disk come and go.
+ * The median, but the lower quartile for threads. Those for compaction and for a slow disk exist
+ * about half of the time, whereas a leaked one is in every sample.
  */
-function levelOf(gauge: Gauge, samples: readonly Sample[]): number {
-  if (gauge !== 'threads')
-    return samples.map((sample) => sample[gauge]).sort((a, b) => a - b)[samples.length >> 1] ?? NaN
-  const isLasting = (id: string): boolean => samples.every(({ threadIds }) => threadIds.has(id))
-  return [...(samples[0]?.threadIds ?? [])].filter(isLasting).length
+function levelOf(gauge: keyof Sample, samples: readonly Sample[]): number {
+  const values = samples.map((sample) => sample[gauge]).sort((a, b) => a - b)
+  return values[Math.floor(values.length / (gauge === 'threads' ? 4 : 2))] ?? NaN
 }
 
 /** Samples what the process holds, until it is disposed. The process must not end meanwhile. */
@@ -31,7 +28,7 @@ export class Gauges implements Disposable {
   }
 
   /** Compares the last quarter with the second. In the first, code is compiled and caches fill. */
-  check(mayGrow: Record<Gauge, number>): void {
+  check(mayGrow: Sample): void {
     const length = Math.floor(this.#samples.length / 4)
     for (const gauge of GAUGES) {
       const levels = [0, 1, 2, 3].map((at) =>
@@ -61,13 +58,11 @@ export class Gauges implements Disposable {
       residentMib: privateMib(pid),
       sockets,
       otherDescriptors: files + others,
-      threadIds: new Set(readdirSync(`/proc/${pid}/task`)),
+      threads: readdirSync(`/proc/${pid}/task`).length,
     }
     this.#samples.push(sample)
     if (!this.#log.verbose) return
-    const shown = GAUGES.map((gauge) => `${gauge}=${Math.round(levelOf(gauge, [sample]))}`).join(
-      ' ',
-    )
+    const shown = GAUGES.map((gauge) => `${gauge}=${Math.round(sample[gauge])}`).join(' ')
     console.error(
       `${new Date().toISOString()} ${shown} heaps=${heapsMib.map((heapMib) => heapMib.toFixed(1)).join()}`,
     )

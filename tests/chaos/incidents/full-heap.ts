@@ -79,10 +79,27 @@ async function overload(name: string, load: HeapLoad, log: Transcript): Promise<
   return () => opened.forEach((client) => client.close())
 }
 
+/** Each response has all of one kind of state, and must not need as much heap again. */
+async function listAll({ bootstrap }: Lab): Promise<void> {
+  await using kafka = new Kafka({ bootstrapServers: bootstrap })
+  const admin = kafka.admin()
+  const wide = Array.from({ length: WIDTH }, (_, partition) => ({ topic: 'wide', partition }))
+  ;(await admin.describeProducers(wide)).all()
+  const { groups } = await admin.listGroups()
+  const query = Object.fromEntries(groups.map(({ groupId }) => [groupId, null]))
+  ;(await admin.listConsumerGroupOffsets(query)).all()
+  await admin.listTransactions()
+}
+
 async function play(lab: Lab, log: Transcript, name: string, load: HeapLoad): Promise<void> {
   const settings = { 'http.listener': 'kafka1:9404', 'transaction.state.log.num.partitions': '3' }
   const cluster = await lab.startCluster(['samsa'], { settings })
   const [{ admin }, node] = [cluster, cluster.node(1)]
+  // The death of the node also ends this function, with an error that does not name the cause.
+  using last = new DisposableStack()
+  last.defer(() =>
+    log.check('the node has survived', node.running, () => node.output().slice(-6000)),
+  )
   log.equal('the limit', await metric('samsa_memory_heap_limit_bytes'), HEAP_MIB * MIB)
   await admin.createTopics([{ name: 'wide', partitions: WIDTH }, { name: 'orders' }])
   await using kafka = new Kafka({ bootstrapServers: lab.bootstrap })
@@ -101,12 +118,14 @@ async function play(lab: Lab, log: Transcript, name: string, load: HeapLoad): Pr
   const disconnect = await overload(name, load, log)
   await log.step('an application that was running continues', () => work().then(() => ''))
   await checkDoctorNames(lab, log, /Node 1 is near its memory limit: its heap holds [^,]*/)
+  await log.step('two tools list its state at once', () =>
+    Promise.all([lab, lab].map(listAll)).then(() => ''),
+  )
   log.check('the node says so', node.output().includes('Rejecting new load'), node.output())
 
   disconnect()
   const topics = (await admin.listTopics()).map((topic) => topic.name)
   ;(await admin.deleteTopics(topics.filter((topic) => topic !== 'orders'))).all()
-  log.check('the node has survived', node.running, () => node.output().slice(-3000))
   // Deleting topics frees no members, transactional ids or sessions: those expire.
   if (['members', 'transactional-ids', 'fetch-sessions'].includes(name)) return
   await eventually('the node takes new load again', async () =>

@@ -33,7 +33,8 @@ export const HEAP_LOADS: Readonly<Record<string, HeapLoad>> = {
     const partitions = PARTITIONS.map((partitionIndex) => ({
       partitionIndex,
       committedOffset: 1,
-      committedMetadata: `${step} ${partitionIndex}`.padEnd(500),
+      // An offset without metadata is the smallest, compared with its part of a response.
+      committedMetadata: partitionIndex === 0 ? `${step}`.padEnd(500) : '',
     }))
     const topics = [{ name: 'wide', partitions }]
     const response = await rpc.request(COMMIT, 8, { groupId: `load-${step}`, topics })

@@ -266,7 +266,7 @@ async function readBothTiers(
 }
 
 function producersOf({ log }: Partition): string[] {
-  return (log?.activeProducers() ?? [])
+  return (log?.activeProducers().toArray() ?? [])
     .map(
       ({ producerId, producerEpoch, lastSequence }) =>
         `${producerId}/${producerEpoch}/${lastSequence}`,

@@ -255,3 +255,34 @@ test('offsets are committed and fetched with every version', async () => {
     rpc.close()
   })
 })
+
+test('groups have the same offsets in one request as in a request each', async () => {
+  const cluster = simCluster(5, SETTINGS)
+  await cluster.ready()
+  await cluster.client(async (world, connect) => {
+    const rpc = connect()
+    await createTopic(rpc, 't', 10)
+    const partitionIndexes = Array.from({ length: 10 }, (_, index) => index)
+    for (const groupId of ['plain', 'noted']) {
+      await findGroup(world, rpc, groupId)
+      const partitions = partitionIndexes.slice(1).map((partitionIndex) => ({
+        partitionIndex,
+        committedOffset: 2 ** 40 + partitionIndex,
+        committedLeaderEpoch: partitionIndex,
+        committedMetadata: groupId === 'noted' && partitionIndex === 4 ? 'note' : '',
+      }))
+      await rpc.request(offsetCommit, 8, { groupId, topics: [{ name: 't', partitions }] })
+    }
+    const groups = [
+      { groupId: 'plain', topics: null },
+      { groupId: 'noted', topics: [{ name: 't', partitionIndexes }] },
+    ]
+    const together = (await rpc.request(offsetFetch, 8, { groups })).groups
+    assert.equal(together[1]?.topics[0]?.partitions[4]?.metadata, 'note')
+    for (const [at, group] of groups.entries())
+      assert.deepEqual(
+        [together[at]],
+        (await rpc.request(offsetFetch, 8, { groups: [group] })).groups,
+      )
+  })
+})

@@ -21,6 +21,7 @@ export type { CheckedRecords } from './partition/records-check.ts'
 export { adviceOn, readMetaProperties } from './files/meta-properties.ts'
 export type {
   AbortedTransaction,
+  ActiveProducer,
   AppendedBatch,
   AppendOptions,
   AppendOutcome,

@@ -346,7 +346,8 @@ export interface PartitionLog {
    */
   whenFlushed(offset: number, done: (durable: boolean) => void): void
 
-  activeProducers(): ActiveProducer[]
+  /** By ascending id. There can be millions, so each is created when it is read. */
+  activeProducers(): IteratorObject<ActiveProducer>
   readonly producerIdCount: number
   hasProducer(producerId: number): boolean
   /**

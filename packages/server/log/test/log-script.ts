@@ -99,6 +99,7 @@ export class LogScript {
       case 'producers':
         return log
           .activeProducers()
+          .toArray()
           .map(
             (producer) =>
               `producer ${producer.producerId} epoch ${producer.producerEpoch} sequence ${producer.lastSequence} coordinator ${producer.coordinatorEpoch} transaction ${producer.currentTransactionStartOffset}`,

@@ -44,7 +44,12 @@ store.load({ configFor: () => DEFAULT_LOG_CONFIG }, () => {
       segmentCount,
       topicId,
     })
-    console.log(readAll(log), log.search('latest'), log.activeProducers().length, 'producers')
+    console.log(
+      readAll(log),
+      log.search('latest'),
+      log.activeProducers().toArray().length,
+      'producers',
+    )
     if (action !== 'append') continue
     const nowMs = world.clock.nowMs()
     for (let index = 0; index < 1000; index++) {

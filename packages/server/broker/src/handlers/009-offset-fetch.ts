@@ -6,6 +6,7 @@ import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
+import { packedList } from '../requests/packed-list.ts'
 import { gatherInTurns } from '../requests/respond-in-turns.ts'
 
 /**
@@ -18,13 +19,19 @@ const TOPIC_ID_VERSION = 10
 
 type AskedGroup = OffsetFetchRequest['groups'][number]
 type FetchedTopic = NonNullable<FetchedGroup['topics']>[number]
+type FetchedPartitions = NonNullable<FetchedTopic['partitions']>
+
+const NUMBERS = ['partitionIndex', 'committedOffset', 'committedLeaderEpoch', 'errorCode'] as const
 
 export const offsetFetch = brokerHandler(apis.OffsetFetch, {
   needs: [eachOf('Group', 'Describe'), eachOf('Topic', 'Describe'), found('Topic', 'Describe')],
   handle(context, request, call) {
+    const asked = requestedGroups(request, call.apiVersion)
     const ask = (group: AskedGroup, done: (fetched: FetchedGroup) => void): void =>
-      fetchGroup(context, group, request.requireStable, call, done)
-    return gatherInTurns(context, call, requestedGroups(request, call.apiVersion), ask, (groups) =>
+      fetchGroup(context, group, request.requireStable, call, (fetched) =>
+        done(asked.length > 1 ? packGroup(fetched) : fetched),
+      )
+    return gatherInTurns(context, call, asked, ask, (groups) =>
       call.reply(buildResponse(groups, call.apiVersion)),
     )
   },
@@ -72,6 +79,28 @@ function fetchGroup(
     }),
   )
   if (error !== 0) done(failedGroup(asked, error, call.apiVersion))
+}
+
+/** A request for several groups can ask for all offsets that this coordinator has. */
+function packGroup(group: FetchedGroup): FetchedGroup {
+  const topics = (group.topics ?? []).map((topic) => ({
+    ...topic,
+    partitions: packPartitions(topic.partitions ?? []),
+  }))
+  return { ...group, topics }
+}
+
+function packPartitions(partitions: FetchedPartitions): FetchedPartitions {
+  const items = partitions.map((partition) => ({
+    partitionIndex: partition.partitionIndex ?? 0,
+    committedOffset: partition.committedOffset ?? -1,
+    committedLeaderEpoch: partition.committedLeaderEpoch ?? -1,
+    metadata: partition.metadata ?? '',
+    errorCode: partition.errorCode ?? 0,
+  }))
+  const hasMetadata = items.some(({ metadata }) => metadata !== '')
+  const texts = hasMetadata ? items.map(({ metadata }) => metadata) : []
+  return packedList(NUMBERS, items.length, items, (index) => ({ metadata: texts[index] ?? '' }))
 }
 
 function failedGroup(

@@ -6,9 +6,19 @@ import { eachOf } from '../security/authorization/needs.ts'
 import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
+import { packedList } from '../requests/packed-list.ts'
 import { respondInTurns } from '../requests/respond-in-turns.ts'
 
 type Response = typeof DESCRIBE_TOPIC_CLIENTS.response
+
+const FIELDS = [
+  'producerId',
+  'producerEpoch',
+  'lastSequence',
+  'lastTimestamp',
+  'coordinatorEpoch',
+  'currentTxnStartOffset',
+] as const
 
 /**
  * 0 first version (KIP-664). A tagged field of Samsa's own asks for the writers and readers of
@@ -76,15 +86,14 @@ function describe(context: BrokerContext, access: Access, topic: string, index: 
     }
   }
   if (partition.log === undefined) return { errorCode: code.KAFKA_STORAGE_ERROR }
-  return {
-    errorCode: 0,
-    activeProducers: partition.log.activeProducers().map((producer) => ({
-      producerId: producer.producerId,
-      producerEpoch: producer.producerEpoch,
-      lastSequence: producer.lastSequence,
-      lastTimestamp: producer.lastTimestampMs,
-      coordinatorEpoch: producer.coordinatorEpoch,
-      currentTxnStartOffset: producer.currentTransactionStartOffset,
-    })),
-  }
+  const { log } = partition
+  const producers = log.activeProducers().map((producer) => ({
+    producerId: producer.producerId,
+    producerEpoch: producer.producerEpoch,
+    lastSequence: producer.lastSequence,
+    lastTimestamp: producer.lastTimestampMs,
+    coordinatorEpoch: producer.coordinatorEpoch,
+    currentTxnStartOffset: producer.currentTransactionStartOffset,
+  }))
+  return { errorCode: 0, activeProducers: packedList(FIELDS, log.producerIdCount, producers) }
 }

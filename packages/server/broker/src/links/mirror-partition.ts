@@ -1,5 +1,5 @@
 import type { Mirror, MirrorPartitionStatus, Truncation } from '@samsa/config'
-import type { PartitionLog } from '@samsa/log'
+import type { ActiveProducer, PartitionLog } from '@samsa/log'
 import type { Clock, Logger } from '@samsa/ports'
 import { BatchReader, buildEndTxnMarker } from '@samsa/protocol'
 import { FIRST_MIRRORED_PRODUCER_ID, MirrorLog } from '@samsa/replication'
@@ -213,7 +213,7 @@ export class MirrorPartition {
   }
 
   /** Those whose markers can only come from the source. */
-  #openTransactions(): ReturnType<PartitionLog['activeProducers']> {
+  #openTransactions(): ActiveProducer[] {
     if (this.#local.firstUnstableOffset === undefined) return []
     return this.#local
       .activeProducers()
@@ -221,6 +221,7 @@ export class MirrorPartition {
         ({ producerId, currentTransactionStartOffset: start }) =>
           start >= 0 && (producerId >= FIRST_MIRRORED_PRODUCER_ID || start < this.#truncatedAt),
       )
+      .toArray()
   }
 
   #unfinishedProducers(): number[] {

@@ -12,7 +12,7 @@ test('a new follower copies only the local part, and gets the epochs and produce
   await cluster.timeUntil(() => cluster.log().localLogStartOffset === 20)
   const before = {
     epochs: [...cluster.log().tier.epochs],
-    producers: cluster.log().activeProducers(),
+    producers: cluster.log().activeProducers().toArray(),
   }
   assert.deepEqual([before.epochs.length, before.producers.length], [2, 1])
   await cluster.reassign('t', [1, 2])
@@ -21,7 +21,7 @@ test('a new follower copies only the local part, and gets the epochs and produce
   await cluster.restart(2)
   await cluster.timeUntil(() => cluster.log(2).highWatermark === 23)
   assert.deepEqual(
-    { epochs: cluster.log(2).tier.epochs, producers: cluster.log(2).activeProducers() },
+    { epochs: cluster.log(2).tier.epochs, producers: cluster.log(2).activeProducers().toArray() },
     before,
   )
   assert.equal(cluster.log(2).localLogStartOffset, 20)
@@ -37,7 +37,7 @@ test('a new follower copies only the local part, and gets the epochs and produce
   await cluster.run(1000)
   assert.ok(cluster.logLines.some((line) => line.includes('moved a replica')))
   assert.deepEqual(
-    [await cluster.marks(2), cluster.log(2).activeProducers()],
+    [await cluster.marks(2), cluster.log(2).activeProducers().toArray()],
     [`p${'a'.repeat(22)}`, before.producers],
   )
 })

@@ -271,8 +271,8 @@ for (const ending of ['a clean stop', 'a roll and a kill'] as const) {
     assert.ok(damaged.heal(other))
     assert.deepEqual([damaged.examine(), filesOf(damaged, '.unreplayed')], [SOUND, []])
     assert.deepEqual(
-      [committedKeys(damaged), damaged.log.activeProducers()],
-      [['a0', 'b0'], other.log.activeProducers()],
+      [committedKeys(damaged), damaged.log.activeProducers().toArray()],
+      [['a0', 'b0'], other.log.activeProducers().toArray()],
     )
   })
 }

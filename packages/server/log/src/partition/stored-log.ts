@@ -504,7 +504,7 @@ export class StoredLog implements PartitionLog {
     return this.#producers.producers.has(producerId)
   }
 
-  activeProducers(): ActiveProducer[] {
+  activeProducers(): IteratorObject<ActiveProducer> {
     return this.#producers.active()
   }
 

@@ -91,8 +91,8 @@ export class ProducerState {
     return new Rejection('INVALID_PRODUCER_EPOCH', message)
   }
 
-  active(): ActiveProducer[] {
-    return [...this.producers.values()].map((entry) => ({
+  active(): IteratorObject<ActiveProducer> {
+    return this.producers.values().map((entry) => ({
       producerId: entry.producerId,
       producerEpoch: entry.producerEpoch,
       lastSequence: entry.lastSequence,

@@ -128,6 +128,7 @@ class History {
       lastStableOffset: log.lastStableOffset,
       producers: log
         .activeProducers()
+        .toArray()
         .toSorted((left, right) => left.producerId - right.producerId),
       aborted: log.abortedTransactions(0, logEndOffset),
       epochs: Array.from({ length: this.#leaderEpoch + 2 }, (_, epoch) =>

@@ -152,7 +152,10 @@ test('producer state is replayed from a batch that is larger than the read buffe
   }
   world.log.updateHighWatermark(4)
   world.log.truncateTo(3)
-  assert.deepEqual([world.log.activeProducers()[0]?.lastSequence, world.log.highWatermark], [2, 3])
+  assert.deepEqual(
+    [world.log.activeProducers().toArray()[0]?.lastSequence, world.log.highWatermark],
+    [2, 3],
+  )
   world.crash()
   assert.equal(world.open(false).logEndOffset, 3)
 })

@@ -215,7 +215,7 @@ describe('log store', () => {
         const log = world.store.log('words', partition)
         if (count === 0) continue
         assert.equal(log?.logEndOffset, count, `seed ${seed} partition ${partition}`)
-        assert.equal(log.activeProducers()[0]?.lastSequence, count - 1)
+        assert.equal(log.activeProducers().toArray()[0]?.lastSequence, count - 1)
         assert.equal(log.endOffsetForEpoch(log.latestEpoch)?.endOffset, count)
         const latest = log.search('latest')
         assert.ok(latest !== undefined && 'offset' in latest && latest.offset === 0)

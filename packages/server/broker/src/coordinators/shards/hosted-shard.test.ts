@@ -191,6 +191,7 @@ test('another shard loads the records, with committed transactions and without a
     assert.deepEqual(
       log
         .activeProducers()
+        .toArray()
         .map(({ producerId, coordinatorEpoch }) => [producerId, coordinatorEpoch]),
       [
         [1, 5],

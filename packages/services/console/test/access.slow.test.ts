@@ -225,6 +225,17 @@ describe('access', () => {
     )
   })
 
+  test('a second import keeps an ACL whose IPv6 host has the short form', async () => {
+    const csv = `${(await root.call('acls')).csv}User:eve,TOPIC,LITERAL,a,READ,DENY,2001:db8::1`
+    const { create } = await root.call('planAclImport', { csv })
+    await root.call('alterAcls', { create })
+    const second = await root.call('planAclImport', { csv })
+    await root.call('alterAcls', {
+      delete: create.map((acl) => ({ ...acl, host: '2001:db8:0:0:0:0:0:1' })),
+    })
+    assert.deepEqual(second, { create: [], delete: [] })
+  })
+
   test('a role keeps its host, and no ACL is deleted unless all new ones are created', async () => {
     const role = { principal: 'eve', role: 'reader', topics: 'a', host: '192.0.2.1' } as const
     const create = await root.call('roleAcls', role)

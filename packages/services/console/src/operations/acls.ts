@@ -103,12 +103,16 @@ export const aclOperations: Operations<'acls' | 'roleAcls' | 'planAclImport' | '
     kind: 'read',
     input: fields({ csv: v.string() }),
     async run(call, { csv }) {
-      const wanted = byLine(
-        await parseCsv(csv).catch((error: unknown) =>
-          rejectWith(400, `The CSV is invalid: ${messageOf(error)}`),
-        ),
+      const rows = await parseCsv(csv).catch((error: unknown) =>
+        rejectWith(400, `The CSV is invalid: ${messageOf(error)}`),
       )
       const present = await aclsByLine(call)
+      // A new ACL is stored with the long form of its host, which the cluster may have already.
+      const wanted = byLine(
+        rows.map((acl) =>
+          present.has(lineOf(acl)) ? acl : { ...acl, host: aclHost(acl.host) ?? acl.host },
+        ),
+      )
       const missing = (from: Map<string, Acl>, other: Map<string, Acl>): Acl[] =>
         [...from].flatMap(([line, acl]) => (other.has(line) ? [] : [acl]))
       return { create: missing(wanted, present), delete: missing(present, wanted) }

@@ -172,6 +172,15 @@ test('a deletion of schemas is for the named version, and permanent only on requ
   })
 })
 
+test('a schema is shown with the digits of its numbers, so it can be registered again', async () => {
+  const schema = '{"type":"number","maximum":99999999999999.9999,"multipleOf":0.010,"default":1.0}'
+  const given = { subject: 'amounts', schemaType: 'JSON' } as const
+  const registered = await page.call('registerSchema', { ...given, schema })
+  const shown = (await page.call('subject', { subject: given.subject })).versions[0]?.schema ?? ''
+  assert.equal(shown.replace(/\s/g, ''), schema)
+  assert.deepEqual(await page.call('registerSchema', { ...given, schema: shown }), registered)
+})
+
 test('a connector is changed only in its own cluster, and keeps the secret that is not shown', async () => {
   const settings = { word: setting.password({ doc: '' }) }
   const plugins = [sinkConnector({ className: 'Sink', settings, task: () => ({ put() {} }) })]

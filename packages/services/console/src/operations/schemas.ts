@@ -1,6 +1,6 @@
 import type { RegisteredSchema, SchemaRegistryClient } from '@samsa/serde'
 import * as v from 'valibot'
-import { parseJson, printJson } from '@samsa/values'
+import { rawJson, reviveNumbers } from '@samsa/values'
 import type { SchemasApi, SchemaSettings, SchemaVersion } from '../api/api.ts'
 import { ifAvailable, toHttpStatus } from '../server/failure.ts'
 import { fields, int32, name, nothing, optional } from './operation.ts'
@@ -152,7 +152,9 @@ async function fetchVersion(
       ),
     ),
   ])
-  const indented = schemaType === 'PROTOBUF' ? schema : printJson(parseJson(schema), 2)
+  // A new version starts from this text, so its numbers keep their digits.
+  const indented =
+    schemaType === 'PROTOBUF' ? schema : JSON.stringify(reviveNumbers(schema, rawJson), null, 2)
   return {
     subject,
     version,

@@ -36,6 +36,21 @@ test('formats have their standard bytes', () => {
   )
 })
 
+test('MessagePack writes an integer as an integer, or rejects it', () => {
+  const cases = [
+    ['4294967295', 'ceffffffff'],
+    ['4294967296', 'cf0000000100000000'],
+    ['-2147483648', 'd280000000'],
+    ['[-2147483649]', '91d3ffffffff7fffffff'],
+    ['18446744073709551615', 'cfffffffffffffffff'],
+    ['-9223372036854775808', 'd38000000000000000'],
+    ['4294967296.0', 'cb41f0000000000000'],
+  ] as const
+  for (const [text, hex] of cases) assert.equal(encode('msgpack', text).toString('hex'), hex)
+  for (const text of ['18446744073709551616', '-9223372036854775809'])
+    assert.throws(() => encode('msgpack', text), /64 bits/)
+})
+
 test('MessagePack is decoded only if it has all its items', () => {
   const sized = [0, 1, 2, 4, 8, 16, 40, 300].flatMap((length) => {
     const bytes = Buffer.alloc(length, 0x9f)

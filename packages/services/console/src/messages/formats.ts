@@ -12,6 +12,7 @@ import {
   DecodeLimitError,
   parseJson,
   printJson,
+  reviveNumbers,
 } from '@samsa/values'
 import type { DetectedFormat, Format, Payload } from '../api/api.ts'
 import type { FieldMapper } from './field-types.ts'
@@ -194,6 +195,14 @@ export function encode(format: Exclude<Format, 'schema'>, text: string): Buffer 
         bytes.writeDoubleBE(Number(matching(/^-?\d+(\.\d+)?(e[+-]?\d+)?$/i))),
       )
     case 'msgpack':
-      return Buffer.from(msgpack.encode(parseJson(text), { useBigInt64: true }))
+      return Buffer.from(msgpack.encode(reviveNumbers(text, packable), { useBigInt64: true }))
   }
+}
+
+/** The encoder writes a number beyond 32 bits as a float, and cuts a bigint to 64 bits. */
+function packable(source: string, value: number): number | bigint {
+  const needsBigint = /^-?\d+$/.test(source) && (value < -(2 ** 31) || value >= 2 ** 32)
+  if (!needsBigint) return value
+  const fits = source.length <= 20 && BigInt(source) >= -(2n ** 63n) && BigInt(source) < 2n ** 64n
+  return fits ? BigInt(source) : rejectWith(400, 'An integer of MessagePack has at most 64 bits')
 }

@@ -5,6 +5,7 @@ import { test } from 'node:test'
 
 import fc from 'fast-check'
 
+import { parseConfig } from '../../web/text/connector-config.ts'
 import { Entries } from '../../web/text/entries.ts'
 import { csvLine, messagesAsJsonLines } from '../../web/text/exports.ts'
 import {
@@ -157,4 +158,21 @@ test('a file keeps the bytes of its lines, and one that is no export is rejected
     Array.from(inChunks(many), ({ length }) => length),
     [5000, 1],
   )
+})
+
+test("a connector's configuration keeps its numbers as they are typed, and has no null", () => {
+  const config = `{ "id": 202201180000000014, "version" : 1.10, "on": true, "text": "{\\"a\\": 1,",
+    "schema": { "default": [9223372036854775807, null] } }`
+  const expected = {
+    id: '202201180000000014',
+    version: '1.10',
+    on: 'true',
+    text: '{"a": 1,',
+    schema: '{"default":[9223372036854775807,null]}',
+  }
+  assert.deepEqual(parseConfig(config), expected)
+  assert.deepEqual(parseConfig(`{"name":"a","config":${config}}`), { name: 'a', ...expected })
+  assert.deepEqual(parseConfig('{ }'), {})
+  assert.throws(() => parseConfig('{"password":null}'), /password is null/)
+  for (const text of ['[]', '5', '{"a":']) assert.throws(() => parseConfig(text))
 })

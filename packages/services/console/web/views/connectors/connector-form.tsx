@@ -12,6 +12,7 @@ import { Action } from '../../components/action.tsx'
 import { CodeEditor } from '../../components/code-editor.tsx'
 import { Checkbox, Field, Select, TextArea } from '../../components/fields.tsx'
 import { Badge, Loaded } from '../../components/status.tsx'
+import { parseConfig } from '../../text/connector-config.ts'
 import type { Entries } from '../../text/entries.ts'
 
 type Config = Record<string, string>
@@ -56,21 +57,6 @@ export function SaveConnector({ connector }: { connector?: Connector }) {
         isNew={isNew}
       />
     </Action>
-  )
-}
-
-/** Also accepts the body of Connect's `POST /connectors`, which most guides show. */
-function parseConfig(json: string): Config {
-  const parsed = JSON.parse(json)
-  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed))
-    throw new Error('The configuration must be a JSON object.')
-  const config =
-    typeof parsed.config === 'object' ? { name: parsed.name ?? '', ...parsed.config } : parsed
-  return Object.fromEntries(
-    Object.entries(config).map(([key, value]) => [
-      key,
-      typeof value === 'string' ? value : JSON.stringify(value),
-    ]),
   )
 }
 

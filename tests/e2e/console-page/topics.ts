@@ -40,6 +40,11 @@ export const topicSettings: Chapter = async (user, stage) => {
   await becomes(() => fetchConfig(stage, 'notes', 'retention.ms'), '7200000')
   await user.act('Edit retention.ms', { 'Restore the default': true }, 'Saved retention.ms')
   await becomes(() => fetchConfig(stage, 'notes', 'retention.ms'), '-1')
+  // The topic has this value from the cluster, so there is nothing to remove.
+  await user.press('Edit min.insync.replicas')
+  await user.field('Value').waitFor()
+  assert.equal(await user.field('Restore the default').count(), 0)
+  await user.press('Cancel')
   await user.act('Set keys', { Settings: 'compression.type=zstd' }, 'Saved the configuration')
   await user.act('Clone', { Name: 'notes-2' }, 'Created the topic')
   await becomes(() => fetchConfig(stage, 'notes-2', 'compression.type'), 'zstd')

@@ -107,7 +107,9 @@ function EditConfig({
         defaultValue={value ?? ''}
         hint={documentation?.replace(/<\/?[a-z][^>]*>/g, '')}
       />
-      {source.startsWith('DYNAMIC') && <Checkbox label="Restore the default" name="restore" />}
+      {source === `DYNAMIC_${target.type}_CONFIG` && (
+        <Checkbox label="Restore the default" name="restore" />
+      )}
       <Details
         details={Object.fromEntries(
           synonyms.map((synonym) => [

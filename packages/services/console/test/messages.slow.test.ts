@@ -212,6 +212,15 @@ describe('messages', () => {
     assert.deepEqual(messages.map(valueOf), ['committed', 'between', 'later'])
   })
 
+  test('a live search leaves out new records before its first offset', async () => {
+    const topic = await newTopic('live-from')
+    const events = page.events('search', { topic, order: 'live', fromOffset: 1, limit: 1 })
+    await events.next()
+    await kafka.produce(topic, [{ value: 'before' }, { value: 'first' }])
+    const messages = (await Array.fromAsync(events)).flatMap((event) => event.messages)
+    assert.deepEqual(messages.map(valueOf), ['first'])
+  })
+
   test('a search closes its connections when the page leaves', async () => {
     const { promise, resolve } = Promise.withResolvers<void>()
     await using own = await visit(

@@ -132,11 +132,14 @@ export async function recordAt(
 function compileMatcher({
   key: wantedKey,
   text,
+  fromOffset = 0,
   fromTimeMs = -Infinity,
   toTimeMs = Infinity,
 }: Search): (record: DecodedRecord) => boolean {
   const pattern = text ? new RegExp(text.replace(/\W/g, '\\$&'), 'i') : undefined
   return ({ raw, key, value, headers }) => {
+    // A live search reads from the end of each partition, which can be before this offset.
+    if (raw.offset < fromOffset) return false
     if (raw.timestampMs < fromTimeMs || raw.timestampMs > toTimeMs) return false
     const hasOtherKey =
       wantedKey !== undefined &&

@@ -156,6 +156,21 @@ describe('messages', () => {
     await assert.rejects(numbers({ partitions: [3] }), /orders has no partition 3/)
   })
 
+  test('a text is found where JSON has escaped it', async () => {
+    const topic = await newTopic('escapes')
+    await kafka.produce(topic, [
+      { value: String.raw`{"city":"M\u00DCnchen \ud83d\ude00"}` },
+      { key: String.raw`{"url":"https:\/\/a\u0026b"}`, value: '' },
+      { value: '', headers: { said: String.raw`"a \"b\""` } },
+      { value: String.raw`{"path":"C:\\u00dc"}` },
+    ])
+    const texts = { 'münchen 😀': 0, '://a&b': 1, 'a "b"': 2, 'M\\u00dc': 0, Ü: 0, 'C:\\u': 3 }
+    for (const [text, expected] of Object.entries(texts)) {
+      const { messages } = await page.search(topic, { text })
+      assert.deepEqual([text, ...messages.map(({ offset }) => offset)], [text, expected])
+    }
+  })
+
   test('filters are typed, and their failures are reported', async () => {
     const first = { toOffset: 9 }
     assert.deepEqual(

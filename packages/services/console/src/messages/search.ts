@@ -20,6 +20,7 @@ export const PROGRESS_MS = 100
 const PARTITIONS_AT_FULL_RATE = 500
 const MAX_TEXT_LENGTH = 16_384
 const EVENT_BYTES = 256 * 1024
+const JSON_ESCAPES = /(?:\\u[\da-fA-F]{4}|\\["\\/bfnrt]){1,256}/g
 
 /**
  * Reads only while the caller asks for events, so a slow page slows it down and a closed one stops
@@ -136,7 +137,7 @@ function compileMatcher({
   fromTimeMs = -Infinity,
   toTimeMs = Infinity,
 }: Search): (record: DecodedRecord) => boolean {
-  const pattern = text ? new RegExp(text.replace(/\W/g, '\\$&'), 'i') : undefined
+  const hasText = text ? compileText(text) : undefined
   return ({ raw, key, value, headers }) => {
     // A live search reads from the end of each partition, which can be before this offset.
     if (raw.offset < fromOffset) return false
@@ -146,13 +147,24 @@ function compileMatcher({
       key?.text !== wantedKey &&
       !(key?.details && key.data === wantedKey)
     if (hasOtherKey) return false
-    if (pattern === undefined) return true
+    if (hasText === undefined) return true
     return (
-      pattern.test(value?.text ?? '') ||
-      pattern.test(key?.text ?? '') ||
-      headers.some((header) => pattern.test(`${header.key}: ${header.value ?? ''}`))
+      hasText(value?.text ?? '') ||
+      hasText(key?.text ?? '') ||
+      headers.some((header) => hasText(`${header.key}: ${header.value ?? ''}`))
     )
   }
+}
+
+/** Also finds the text where JSON has escapes: Python writes `é` as `\u00e9`, and PHP `/` as `\/`. */
+function compileText(text: string): (content: string) => boolean {
+  const pattern = new RegExp(text.replace(/\W/g, '\\$&'), 'i')
+  const mayBeEscaped = /[^\w .-]/.test(text)
+  const unescaped = (content: string): string =>
+    content.replace(JSON_ESCAPES, (escapes) => JSON.parse(`"${escapes}"`))
+  return (content) =>
+    pattern.test(content) ||
+    (mayBeEscaped && content.includes('\\') && pattern.test(unescaped(content)))
 }
 
 async function narrowedToKey(

@@ -1,7 +1,7 @@
 // An operation changes what it names, and nothing beside it.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
-import { setting, sinkConnector, testConnect } from '@samsa/connect'
+import { setting, sinkConnector, sourceConnector, testConnect } from '@samsa/connect'
 import { startKafka } from '@samsa/testing'
 
 import { typed } from './console-user.ts'
@@ -206,4 +206,23 @@ test('a connector is changed only in its own cluster, and keeps the secret that 
     [first, second].map(({ worker }) => worker.config('c')?.['name']),
     ['c', undefined],
   )
+})
+
+test("a connector's offsets are shown with all their digits", async () => {
+  const task = () => ({ poll: () => Promise.resolve([]) })
+  const plugins = [sourceConnector({ className: 'Source', settings: {}, task })]
+  await using connect = await testConnect(kafka, { plugins })
+  const { url } = connect.worker
+  const send = async (method: string, path: string, body: string): Promise<void> => {
+    const headers = { 'content-type': 'application/json' }
+    const response = await fetch(url + path, { method, headers, body })
+    assert.ok(response.ok, await response.text())
+  }
+  const config = { 'connector.class': 'Source' }
+  await send('POST', '/connectors', JSON.stringify({ name: 's', config, initial_state: 'STOPPED' }))
+  const [partition, offset] = ['{"table":"a"}', '{"id":202201180000000014}']
+  const offsets = `{"offsets":[{"partition":${partition},"offset":${offset}}]}`
+  await send('PATCH', '/connectors/s/offsets', offsets)
+  await using own = await visit(kafka, {}, { connectUrls: new Map([['default', url]]) })
+  assert.deepEqual((await own.call('connector', { name: 's' })).offsets, [{ partition, offset }])
 })

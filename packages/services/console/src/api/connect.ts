@@ -54,7 +54,8 @@ export interface Connector extends ConnectorSummary {
    */
   config: Record<string, string>
   topics: string[]
-  offsets: { partition: unknown; offset: unknown }[]
+  /** As JSON texts, because the page would round large integers. */
+  offsets: { partition: string; offset: string }[]
 }
 
 export interface ConnectorField {

@@ -7,6 +7,7 @@ import type {
 import { rejectWith } from '@samsa/http'
 import * as v from 'valibot'
 import { compareText, listSecrets, redactConfig, redactText, restoreSecrets } from '@samsa/stdx'
+import { parseJson, printJson } from '@samsa/values'
 import type {
   ConnectApi,
   Connector,
@@ -173,8 +174,16 @@ async function readConnector(call: Call, input: { name: string }): Promise<Conne
     ...toSummary(connect, name, status ?? undefined, config),
     config: redactConfig(config, secretKeys, HIDDEN),
     topics,
-    offsets: JSON.parse(stored).offsets ?? [],
+    offsets: parseOffsets(stored),
   }
+}
+
+function parseOffsets(json: string): Connector['offsets'] {
+  const offsets: { partition: unknown; offset: unknown }[] = Object(parseJson(json)).offsets ?? []
+  return offsets.map(({ partition, offset }) => ({
+    partition: printJson(partition),
+    offset: printJson(offset),
+  }))
 }
 
 async function readLogs(call: Call, input: { name: string }): Promise<Output<'connectorLogs'>> {

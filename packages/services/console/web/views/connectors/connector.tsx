@@ -207,8 +207,8 @@ function Offsets({ connector: { name, state, offsets } }: { connector: Connector
         </>
       }
       columns={(column) => [
-        column.prose('Partition', (row) => JSON.stringify(row.partition)),
-        column.prose('Offset', (row) => JSON.stringify(row.offset)),
+        column.prose('Partition', (row) => row.partition),
+        column.prose('Offset', (row) => row.offset),
       ]}
     />
   )

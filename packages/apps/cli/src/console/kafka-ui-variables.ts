@@ -11,6 +11,8 @@ interface KafkaUiCluster {
 }
 
 const VARIABLE = /^KAFKA_CLUSTERS_(\d+)_(.+)$/
+/** Empty, it turns the check off. Other empty variables count as unset. */
+const HOST_NAME_CHECK = 'PROPERTIES_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM'
 const CLIENT_KEYS = {
   SSL_TRUSTSTORELOCATION: 'ssl.truststore.location',
   SSL_TRUSTSTOREPASSWORD: 'ssl.truststore.password',
@@ -29,7 +31,7 @@ export function kafkaUiClusters(
   const byNumber = new Map<number, Map<string, string>>()
   for (const [variable, value = ''] of Object.entries(environment)) {
     const [, number, name] = VARIABLE.exec(variable) ?? []
-    if (name === undefined || value.trim() === '') continue
+    if (name === undefined || (value.trim() === '' && name !== HOST_NAME_CHECK)) continue
     const variables = byNumber.get(Number(number)) ?? new Map<string, string>()
     byNumber.set(Number(number), variables.set(name, value.trim()))
   }

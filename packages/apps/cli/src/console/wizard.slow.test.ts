@@ -103,6 +103,28 @@ test('the variables of kafka-ui name the clusters, and a mask is not dropped', a
     )
 })
 
+test('an empty algorithm in the variables of kafka-ui turns off the check of host names', async () => {
+  const validity = { nowMs: Date.now(), days: 1 }
+  const ca = await createCa({ subject: 'CN=ca', ...validity })
+  const names = { subject: 'CN=node', hosts: ['elsewhere.test'] }
+  const { key, certificate } = await issueCertificate(ca, { ...names, ...validity })
+  const config = {
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,PEOPLE:SSL',
+    'ssl.keystore.key': key,
+    'ssl.keystore.certificate.chain': certificate,
+  }
+  await using kafka = await startKafka({ config, listeners: { PEOPLE: 0 } })
+  const environment = {
+    KAFKA_CLUSTERS_0_BOOTSTRAPSERVERS: kafka.bootstrapServersOf('PEOPLE'),
+    KAFKA_CLUSTERS_0_PROPERTIES_SECURITY_PROTOCOL: 'SSL',
+    KAFKA_CLUSTERS_0_PROPERTIES_SSL_TRUSTSTORE_TYPE: 'PEM',
+    KAFKA_CLUSTERS_0_PROPERTIES_SSL_TRUSTSTORE_CERTIFICATES: ca.certificate,
+    KAFKA_CLUSTERS_0_PROPERTIES_SSL_ENDPOINT_IDENTIFICATION_ALGORITHM: '',
+  }
+  await using page = await runConsole(environment, 'default.monitor=false')
+  await page.call('createTopic', { topic: 'a' }, 'default')
+})
+
 describe('the configuration wizard on the page', () => {
   const running = new AsyncDisposableStack()
   const folder = running.use(mkdtempDisposableSync(join(tmpdir(), 'samsa-wizard-'))).path

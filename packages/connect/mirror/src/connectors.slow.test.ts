@@ -89,6 +89,11 @@ test('the connectors copy records, partitions, configurations and offsets', asyn
   await connect.until(async () =>
     (await translateOffsets(b.client(), 'A', 'g,1')).some(({ offset }) => offset === 1),
   )
+  // No offset sync is as early as this.
+  await commit(0)
+  await connect.until(async () =>
+    (await translateOffsets(b.client(), 'A', 'g,1')).some(({ offset }) => offset === 0),
+  )
   assert.partialDeepStrictEqual(await b.groups.offsets('g,1'), [
     { topic: 'A.t', offset: 2, metadata: 'm' },
   ])

@@ -158,19 +158,24 @@ export class MirrorCheckpointTask implements SourceTask {
   async #translate(group: string, checkpoints: Checkpoints): Promise<void> {
     for (const [sourceKey, committed] of await groupOffsets(this.#flow.admin('source'), group)) {
       const { offset: upstream, partition, metadata } = committed
+      if (!this.#flow.copies(committed.topic)) continue
+      const topic = this.#flow.remoteTopic(committed.topic)
+      const last = checkpoints.get(partitionKey(topic, partition))
       const history = this.#histories.get(sourceKey)
-      if (history === undefined || !this.#flow.copies(committed.topic)) continue
-      const downstream = history.translate(upstream)
-      if (downstream === undefined) continue
+      const downstream = history?.translate(upstream)
       const checkpoint = {
         group,
-        topic: this.#flow.remoteTopic(committed.topic),
+        topic,
         partition,
         upstream,
-        downstream,
+        downstream: downstream ?? 0,
         metadata,
       }
-      const last = checkpoints.get(partitionKey(checkpoint.topic, partition))
+      if (history === undefined || downstream === undefined) {
+        // The group went back before all offset syncs, so its last checkpoint would skip records.
+        if (last !== undefined && upstream < last.upstream) this.#emit(checkpoints, checkpoint)
+        continue
+      }
       // A checkpoint only goes back if the group or the copy did.
       const isNoProgress =
         last !== undefined && upstream >= last.upstream && downstream <= last.downstream

@@ -14,6 +14,7 @@ import {
 } from '../index.ts'
 import type { Converter, Properties, Value } from '../index.ts'
 import { displayText } from '../text/display.ts'
+import type { ConnectRecord } from './record.ts'
 import { sized } from './value.ts'
 
 async function read(name: string, bytes: string | Buffer, properties: Properties = {}) {
@@ -23,14 +24,18 @@ async function read(name: string, bytes: string | Buffer, properties: Properties
   return await converter.read(Buffer.from(bytes), 't', { headers: [] })
 }
 
-async function transform(name: string, properties: Properties, value: Value): Promise<unknown> {
+async function apply(name: string, properties: Properties, record: ConnectRecord) {
   const plugin = transforms.find(({ className }) => className.endsWith(`.${name}$Value`))!
   const run = plugin.create(parseSettings(plugin.settings, properties), {
     ...surroundings,
     properties,
   })
+  return (await run(record))!
+}
+
+async function transform(name: string, properties: Properties, value: Value): Promise<unknown> {
   const valueSchema = value instanceof Struct ? value.schema : null
-  return toPlain((await run({ topic: 't', value, valueSchema }))!.value)
+  return toPlain((await apply(name, properties, { topic: 't', value, valueSchema })).value)
 }
 
 test('JSON is read as it was written, or the error names the field', async () => {
@@ -94,6 +99,19 @@ test('no transform replaces null with a default', async () => {
   }))
     assert.partialDeepStrictEqual(await transform(name, properties, row), { rating: null }, name)
   assert.equal(await transform('ExtractField', { field: 'rating' }, row), null)
+})
+
+test('a field of a null struct is not extracted as its default', async () => {
+  const row = Schema.struct({ id: Schema.int32({ defaultValue: 0 }) }, { optional: true })
+  const deletion = new Struct(Schema.struct({ after: row }), [null])
+  const written = async (properties: Properties, valueSchema: Schema, value: Value) => {
+    const record = await apply('ExtractField', properties, { topic: 't', valueSchema, value })
+    return toJsonText(record.valueSchema ?? null, record.value)
+  }
+  const nested = { field: 'after.id', 'field.syntax.version': 'V2' }
+  assert.equal(await written(nested, deletion.schema, deletion), 'null')
+  assert.equal(await written({ field: 'id' }, row, null), 'null')
+  assert.equal(await written({ field: 'id', 'replace.null.with.default': 'true' }, row, null), '0')
 })
 
 test('a transform rejects a value that it would turn into another', async () => {

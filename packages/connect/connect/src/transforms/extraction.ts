@@ -39,7 +39,9 @@ export const extractField = keyAndValue(
   (config, { log }) => {
     const purpose = 'field extraction'
     const path = parsePath(config.field, config['field.syntax.version'])
-    const planOf = perSchema((schema) => fieldAt(schema, path, config['replace.null.with.default']))
+    const useDefaults = config['replace.null.with.default']
+    const planOf = perSchema((schema) => fieldAt(schema, path, useDefaults))
+    const optionalOf = perSchema((schema): Schema => ({ ...schema, optional: true }))
     const warnOfCase = compileCaseWarning('ExtractField', path.names.slice(0, 1), log)
     return (schema, value) => {
       if (schema === null) {
@@ -49,7 +51,11 @@ export const extractField = keyAndValue(
       }
       const struct = value === null ? null : requireStruct(value, purpose)
       const field = planOf(schema)
-      return { schema: field.schema, value: struct && field.read(struct) }
+      const extracted = struct && field.read(struct)
+      // A converter would write the default for a required field of a struct that is null.
+      const hasFallback = !field.schema.optional && field.schema.defaultValue !== undefined
+      const keepsNull = extracted === null && hasFallback && !useDefaults
+      return { schema: keepsNull ? optionalOf(field.schema) : field.schema, value: extracted }
     }
   },
 )

@@ -165,7 +165,8 @@ function integerReader(type: keyof typeof integerBits): ReadPresent {
   }
 }
 
-function base64(text: string, problem: string): Buffer {
+/** Throws DataError with the message `problem`, where `Buffer.from` would skip characters. */
+export function base64(text: string, problem: string): Buffer {
   const compact = text.replace(/\s+/g, '')
   if (compact.length % 4 !== 0 || !/^[A-Za-z\d+/]*={0,2}$/.test(compact))
     throw new DataError(problem)

@@ -322,6 +322,26 @@ describe('the converters for a registry', () => {
       }
   })
 
+  test('JSON that does not hold the type of its JSON Schema is an error', async (t) => {
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    const converter = await createConverter('Json')
+    const bytes = { type: 'string', 'connect.type': 'bytes' }
+    const title = 'org.apache.kafka.connect.data.Decimal'
+    for (const [a, text, error] of [
+      [{ type: 'string' }, '"M\xFCller"', /not UTF-8/],
+      [bytes, '"hello, world"', /not base64.*in field a/],
+      [{ ...bytes, title, 'connect.parameters': { scale: '2' } }, '"12.50"', /not base64/],
+      [{ type: 'integer' }, '9007199254740993.5', /does not fit.*in field a/],
+    ] as const)
+      await t.test(text, async () => {
+        const schema = JSON.stringify({ properties: { a } })
+        const { id } = await registry.register(`t${topics++}`, { schemaType: 'JSON', schema })
+        const record = Buffer.from(`\0\0\0\0\0{"a":${text}}`, 'latin1')
+        record.writeInt32BE(id, 1)
+        await assert.rejects(async () => await converter.read(record, 't', { headers: [] }), error)
+      })
+  })
+
   test('a Protobuf message can have oneofs, maps and enums', async () => {
     const text =
       'syntax = "proto3"; message Other {} enum E { A = 0; B = 1; } message M { oneof pay { string card = 1; uint32 cash = 2; } map<int64, E> by = 3; }'

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import { compileDecoder } from '@samsa/schema'
 import type { Decoder, Schema as RegistrySchema, SchemaType } from '@samsa/schema'
 import {
@@ -73,6 +74,7 @@ export const jsonSchema = (
     const read = writer.type === 'JSON' ? jsonSchemaReader(writer, options) : otherFormat(writer)
     const check = validate ? compileDecoder(writer) : undefined
     return (bytes, start) => {
+      if (!isUtf8(bytes.subarray(start))) throw new DataError('its JSON is not UTF-8')
       const text = bytes.toString('utf8', start)
       if (text.length > MAX_PROCESSED_ELEMENTS) checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
       check?.(bytes, start)

@@ -10,7 +10,7 @@ import { fieldOf, logicalNames, Schema } from '../../data/schema.ts'
 import type { PrimitiveSchema } from '../../data/schema.ts'
 import { Struct } from '../../data/value.ts'
 import type { SchemaAndValue, Value } from '../../data/value.ts'
-import { fromJsonText, unknownMember } from '../json/reader.ts'
+import { base64, fromJsonText, unknownMember } from '../json/reader.ts'
 import type { ReadOptions } from '../json/reader.ts'
 import { readPlain, scalarSchema, toIncoming } from './incoming.ts'
 import type { Incoming } from './incoming.ts'
@@ -114,7 +114,7 @@ function fromOther(schema: PrimitiveSchema, plain: Value): Value {
   if (typeof plain !== 'string') return plain
   if (schema.type.startsWith('float')) return parseSpecialFloat(plain) ?? plain
   if (schema.type !== 'bytes') return plain
-  const bytes = Buffer.from(plain, 'base64')
+  const bytes = base64(plain, 'The string is not base64')
   return schema.name === logicalNames.decimal ? Decimal.fromBytes(bytes, scaleOf(schema)) : bytes
 }
 
@@ -130,6 +130,8 @@ function fromNumber(
     return exact.withScale(Math.max(exact.scale, scaleOf(schema)))
   }
   if (!Number.isInteger(narrow('float64', number))) return null
+  // The nearest double of a fraction can be whole.
+  if (number instanceof Decimal && !number.fitsScale(0)) return null
   // A double such as 1234567890123456800 is printed as it was written, but has other last digits.
   const whole =
     typeof number === 'number' && Number.isSafeInteger(number)

@@ -223,9 +223,12 @@ test('a transform of top-level fields rejects the path of a nested one', async (
   })) {
     for (const value of [struct, { a: { b: 1n } }])
       await assert.rejects(transform(name, properties, value), /a\.b is nested.*Flatten/, name)
-    for (const value of [{ 'a.b': 1n, a: { b: 1n } }, { a: { c: 1n } }])
+    await assert.rejects(transform(name, properties, { a: [null, { b: 1n }] }), /a\.b is nested/)
+    for (const value of [{ 'a.b': 1n, a: { b: 1n } }, { a: { c: 1n } }, { a: [{ c: 1n }] }])
       await assert.doesNotReject(transform(name, properties, value), name)
   }
+  const flattened = { 'a.list': [{ b: 1n }] }
+  await assert.rejects(transform('MaskField', { fields: 'a.list.b' }, flattened), /is nested/)
 })
 
 test('a field is not left unmasked because its name has another case', async () => {

@@ -8,7 +8,7 @@ import { DataError, inField, LossError } from '../data/errors.ts'
 import type { ConnectRecord, Header } from '../data/record.ts'
 import { fieldOf, Schema } from '../data/schema.ts'
 import type { Field, SchemaOptions, StructSchema } from '../data/schema.ts'
-import { asMap, Struct } from '../data/value.ts'
+import { asMap, isList, Struct } from '../data/value.ts'
 import type { SchemaAndValue, Value } from '../data/value.ts'
 
 export const PACKAGE = 'org.apache.kafka.connect.transforms'
@@ -165,17 +165,28 @@ export function compileNestingCheck(names: Iterable<string>): (value: Value) => 
   return (value) => {
     for (const path of paths) {
       if (findMember(value, path) !== undefined) continue
-      if (path.split('.').reduce(findMember, value) !== undefined)
+      if (hasPath(value, path))
         throw new LossError(
-          `The field ${path} is nested, and this transform only reaches top-level fields: put Flatten before it, or ExtractNewRecordState for change events`,
+          `The field ${path} is nested, and this transform only reaches top-level fields: put Flatten before it, or ExtractNewRecordState for change events. Of an array, only the whole can be named`,
         )
     }
   }
 }
 
-function findMember(parent: Value | undefined, name: string): Value | undefined {
+/** A path also leads into the items of an array, and past names that have dots. */
+function hasPath(parent: Value, path: string): boolean {
+  if (isList(parent)) return parent.some((item) => hasPath(item, path))
+  if (findMember(parent, path) !== undefined) return true
+  for (let dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
+    const member = findMember(parent, path.slice(0, dot))
+    if (member !== undefined && hasPath(member, path.slice(dot + 1))) return true
+  }
+  return false
+}
+
+function findMember(parent: Value, name: string): Value | undefined {
   if (parent instanceof Struct) return fieldOf(parent.schema, name) && parent.get(name)
-  return asMap(parent ?? null)?.get(name)
+  return asMap(parent)?.get(name)
 }
 
 /** Splits `from:to`. Like Java's `split`, it drops empty parts at the end. */

@@ -79,8 +79,10 @@ export class ByteReader {
   hasLoss = false
   /** Avro: whether a skipped field is no loss if it has the writer's default. */
   ignoresDefaults = false
-  /** Whether malformed UTF-8 is rejected also if the reader is not strict. */
+  /** Whether malformed UTF-8 is rejected, since the value is to keep all of its payload. */
   isLossless = false
+  /** `strictText` of the decoder. */
+  hasStrictText = false
   #items = 0
   #slots = 0
   /** The reader of the whole payload, which counts the items of its parts. */
@@ -274,9 +276,10 @@ export class ByteReader {
 
   #utf8(start: number, end: number): string {
     const text = this.bytes.toString('utf8', start, end)
-    const isChecked = (this.isStrict || this.#whole.isLossless) && text.includes('\ufffd')
+    const isStrict = this.isStrict || this.#whole.hasStrictText
+    const isChecked = (isStrict || this.#whole.isLossless) && text.includes('\ufffd')
     if (isChecked && Buffer.from(text).compare(this.bytes, start, end) !== 0)
-      fail(`the text is not valid UTF-8${this.isStrict ? '' : `; to replace it, ${DROP_HINT}`}`)
+      fail(`the text is not valid UTF-8${isStrict ? '' : `; to replace it, ${DROP_HINT}`}`)
     return text
   }
 }

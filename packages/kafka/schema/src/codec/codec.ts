@@ -81,6 +81,8 @@ export interface DecoderOptions extends Omit<EncoderOptions, 'target'> {
    * values of closed enums.
    */
   readonly strict?: boolean | undefined
+  /** Avro and Protobuf: rejects malformed UTF-8, also without `strict`. */
+  readonly strictText?: boolean | undefined
   /** Protobuf: well-known types such as Any have their JSON form, which `valueOfJson` takes. */
   readonly jsonForms?: boolean | undefined
   /**
@@ -176,7 +178,7 @@ export function compileDecoder(writer: Schema, options: DecoderOptions = {}): De
   } = options
   const keeps = options.unknownFields === 'keep'
   const decoder = (unlimited: Read): Decoder => {
-    const read = limited(unlimited, options.maxElements)
+    const read = limited(unlimited, options)
     return (bytes, start) => {
       const input = new ByteReader(bytes, start, strict, paddedView(bytes))
       input.isLossless = keeps
@@ -240,10 +242,11 @@ function keepingRoot(read: Read, type: AvroType, options: DecoderOptions): Read 
   }
 }
 
-function limited(read: Read, maxElements: number | undefined): Read {
-  if (maxElements === undefined) return read
+function limited(read: Read, { maxElements, strictText = false }: DecoderOptions): Read {
+  if (maxElements === undefined && !strictText) return read
   return (reader) => {
-    reader.maxElements = maxElements
+    reader.maxElements = maxElements ?? 0
+    reader.hasStrictText = strictText
     return read(reader)
   }
 }
@@ -253,7 +256,7 @@ function messageDecoder(
   wanted: ProtoMessage | undefined,
   options: DecoderOptions,
 ): Decoder {
-  const { logicalTypes = true, strict = false, maxElements } = options
+  const { logicalTypes = true, strict = false } = options
   const jsonIn = options.jsonForms === true ? writer : undefined
   const keeps = options.unknownFields === 'keep' && jsonIn === undefined
   const topLevel = protoMessages(writer)
@@ -265,7 +268,7 @@ function messageDecoder(
       fail(`the payload is a ${message.name}, not a ${wanted.name}`)
     const type = wanted ?? message
     const bare = protobufDecoder(type, logicalTypes, jsonIn)
-    const read = limited(resolvingMessage(bare, message, type, keeps), maxElements)
+    const read = limited(resolvingMessage(bare, message, type, keeps), options)
     reads.set(message, read)
     return read
   }

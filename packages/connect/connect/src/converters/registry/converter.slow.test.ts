@@ -342,6 +342,24 @@ describe('the converters for a registry', () => {
       })
   })
 
+  test('a string of Avro or Protobuf that is not UTF-8 is an error', async () => {
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    for (const [format, schemaType, schema, head] of [
+      ['Avro', 'AVRO', '"string"', [6]],
+      ['Protobuf', 'PROTOBUF', 'syntax = "proto3"; message M { string a = 1; }', [0, 10, 3]],
+    ] as const) {
+      const converter = await createConverter(format)
+      const { id } = await registry.register(`t${topics++}`, { schemaType, schema })
+      const read = async (text: Buffer) => {
+        const record = Buffer.from([0, 0, 0, 0, 0, ...head, ...text])
+        record.writeInt32BE(id, 1)
+        return await converter.read(record, 't', { headers: [] })
+      }
+      await assert.doesNotReject(read(Buffer.from('\ufffd')), format)
+      await assert.rejects(read(Buffer.from('für', 'latin1')), /not valid UTF-8$/, format)
+    }
+  })
+
   test('a Protobuf message can have oneofs, maps and enums', async () => {
     const text =
       'syntax = "proto3"; message Other {} enum E { A = 0; B = 1; } message M { oneof pay { string card = 1; uint32 cash = 2; } map<int64, E> by = 3; }'

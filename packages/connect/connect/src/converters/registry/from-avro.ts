@@ -12,7 +12,7 @@ import { incomingScalar, readPlain, toIncoming } from './incoming.ts'
 import type { Incoming } from './incoming.ts'
 import type { Plain } from './mapping.ts'
 
-const RAW = { logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS }
+const RAW = { logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS, strictText: true }
 
 const writerTypes = new WeakMap<Schema, AvroType>()
 

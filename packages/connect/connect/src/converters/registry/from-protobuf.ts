@@ -25,6 +25,7 @@ export function protobufReader(
   const decode = compileDecoder(writer, {
     logicalTypes: false,
     maxElements: MAX_PROCESSED_ELEMENTS,
+    strictText: true,
   })
   const known = new Map<string | undefined, Incoming>()
   return (bytes, start, indexes) => {

@@ -78,8 +78,15 @@ function logicalLeaf(
       scale,
       precision: Math.max((logical.precision ?? 38) + scale - logical.scale, scale),
     }
+    // With a variable length, the writer gives 0 no bytes, and Arrow rejects the file.
+    const bytes = Math.ceil((size.precision * Math.log2(10) + 1) / 8)
     return {
-      element: { type: 'BYTE_ARRAY', converted_type: 'DECIMAL', ...size },
+      element: {
+        type: 'FIXED_LEN_BYTE_ARRAY',
+        type_length: bytes,
+        converted_type: 'DECIMAL',
+        ...size,
+      },
       convert: (value) => (value instanceof Decimal ? value.tryFit(size)?.unscaled : undefined),
     }
   }

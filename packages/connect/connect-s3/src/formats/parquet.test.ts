@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { DuckDBInstance } from '@duckdb/node-api'
-import { Schema, Struct } from '@samsa/connect'
+import { Decimal, Schema, Struct } from '@samsa/connect'
 import type { SinkRecord, Value } from '@samsa/connect'
 import { parquetFormat } from './parquet.ts'
 
@@ -118,4 +118,22 @@ test('-0 stays apart from 0 in a column of few values', async (t) => {
   writeFileSync(path, write('exact', Schema.array(Schema.float64()), zeros))
   const result = await database.runAndReadAll(`SELECT unnest(field) FROM '${path}'`)
   assert.deepEqual(result.getRows().flat(), zeros)
+})
+
+test('a decimal has all its bytes, also if it is 0', async (t) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'samsa-parquet-'))
+  const database = await (await DuckDBInstance.create()).connect()
+  t.after(() => database.closeSync())
+  const largest = `${'9'.repeat(36)}.99`
+  const numbers = ['0.00', largest, `-${largest}`]
+  const path = `${folder.path}/decimals.parquet`
+  const decimals = numbers.map((text) => Decimal.parse(text))
+  writeFileSync(path, write('exact', Schema.array(Schema.decimal(2)), decimals))
+  const read = async (query: string) => (await database.runAndReadAll(query)).getRows().flat()
+  assert.deepEqual(await read(`SELECT unnest(field)::text FROM '${path}'`), numbers)
+  // DuckDB takes a decimal without bytes for 0, but Arrow rejects its file.
+  assert.deepEqual(
+    await read(`SELECT type, type_length FROM parquet_schema('${path}') WHERE name = 'element'`),
+    ['FIXED_LEN_BYTE_ARRAY', '16'],
+  )
 })

@@ -303,3 +303,33 @@ test('versions stay unless a property says otherwise, and a compressed one is no
   writeFileSync(join(test.path, 'lake/t/metadata/v4.gz.metadata.json'), '')
   await assert.rejects(test.catalog.load('lake.t'), /compressed metadata/)
 })
+
+test('files stay removable after the column of their partitions is dropped', async () => {
+  using test = await lake({})
+  const dropped = { id: 2, name: 'b', required: false, type: 'int' }
+  const wide = { ...schema, 'schema-id': 1, fields: [...schema.fields, dropped] }
+  const field = { 'source-id': 2, 'field-id': 1000, name: 'b', transform: 'identity' }
+  const former = { 'spec-id': 1, fields: [field] }
+  const withHistory = ({ metadata, ...rest }: Table, id: number): Table => ({
+    ...rest,
+    metadata: {
+      ...metadata,
+      schemas: [schema, wide],
+      'current-schema-id': id,
+      'partition-specs': [spec, former],
+    },
+  })
+  const file = {
+    content: 0,
+    file_path: 'old',
+    file_format: 'PARQUET',
+    partition: { b: 7 },
+    record_count: 1n,
+    file_size_in_bytes: 1n,
+  }
+  const change = { files: [{ file, spec: former }], marks: {} }
+  const filled = await commitFiles(test.catalog, withHistory(test.first, 1), change)
+  const narrowed = withHistory(present(filled, 'no conflict'), 0)
+  const replaced = await test.add(narrowed, 'new', {}, await dataFiles(narrowed))
+  assert.deepEqual(await namesIn(present(replaced, 'no conflict')), ['new'])
+})

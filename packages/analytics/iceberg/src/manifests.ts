@@ -6,11 +6,11 @@ import type { Table } from './catalogs/catalog.ts'
 import { compareLiterals, literalBytes, decodeLiteral } from './literals.ts'
 import { avroName, MANIFEST_FILE, manifestEntrySchema } from './manifest-schemas.ts'
 import { currentSchema } from './metadata.ts'
-import type { Snapshot } from './metadata.ts'
+import type { Snapshot, TableMetadata } from './metadata.ts'
 import { bindSpec } from './partitioning.ts'
 import type { BoundField, PartitionSpec } from './partitioning.ts'
-import { fixedBytesOf } from './types.ts'
-import type { Literal } from './types.ts'
+import { fixedBytesOf, flattenColumns } from './types.ts'
+import type { Literal, TableSchema } from './types.ts'
 
 export const EntryStatus = { EXISTING: 0, ADDED: 1, DELETED: 2 } as const
 export const Content = { DATA: 0, POSITION_DELETES: 1, EQUALITY_DELETES: 2 } as const
@@ -152,7 +152,7 @@ export async function writeManifest(
   }: { readonly location: string; readonly snapshot: Snapshot; readonly spec: PartitionSpec },
   entries: readonly ManifestEntry[],
 ): Promise<ManifestFile> {
-  const schema = currentSchema(metadata)
+  const schema = schemaWithSources(metadata, spec)
   const fields = bindSpec(spec, schema)
   const hasDeletes = entries.some((entry) => (entry.data_file.content ?? 0) !== Content.DATA)
   const header = {
@@ -204,6 +204,16 @@ export async function writeManifest(
       ),
     ),
   }
+}
+
+/** The current schema, unless a column of a former spec has been dropped. */
+function schemaWithSources(metadata: TableMetadata, spec: PartitionSpec): TableSchema {
+  const hasSources = (schema: TableSchema): boolean => {
+    const ids = flattenColumns(schema).map(({ id }) => id)
+    return spec.fields.every((field) => ids.includes(field['source-id']))
+  }
+  const current = currentSchema(metadata)
+  return [...metadata.schemas, current].findLast(hasSources) ?? current
 }
 
 function partitionValue(type: string, stored: Literal | null): Literal | null {

@@ -26,8 +26,11 @@ export function widened(
     const element = widened(type.element, wanted.element, type['element-id'] === 0) ?? type.element
     return element === type.element ? type : { ...type, element }
   }
-  if (type.type === 'map' && wanted.type === 'map') {
-    const value = widened(type.value, wanted.value, type['value-id'] === 0) ?? type.value
+  if (type.type === 'map' && wanted.type !== 'list') {
+    // Without a schema, the entries of a map look like the fields of a struct.
+    const values = wanted.type === 'map' ? [wanted.value] : wanted.fields.map((field) => field.type)
+    let { value } = type
+    for (const each of values) value = widened(value, each, type['value-id'] === 0) ?? value
     return value === type.value ? type : { ...type, value }
   }
   if (type.type !== 'struct' || wanted.type !== 'struct') return type
@@ -57,6 +60,8 @@ function isWider(wanted: string, type: string, isNew: boolean): boolean {
 /** `wanted` with the names that its fields have in `type`, where they differ only in case. */
 export function inCaseOf(type: Type | undefined, wanted: Type): Type {
   if (typeof type !== 'object' || typeof wanted !== 'object') return wanted
+  if (type.type === 'map' && wanted.type === 'struct')
+    return mapChildren(wanted, (entry) => ({ ...entry, type: inCaseOf(type.value, entry.type) }))
   const columns = new Map(childrenOf(type).map((column) => [column.name.toLowerCase(), column]))
   return mapChildren(wanted, (field) => {
     const column = columns.get(field.name.toLowerCase())

@@ -364,3 +364,33 @@ test('waiting rows are read again if a nested field has been replaced', async ()
   await task.put([])
   assert.deepEqual(seeks, [0])
 })
+
+const ANY_CASE = {
+  'iceberg.tables.metadata-columns': '',
+  'iceberg.tables.schema-case-insensitive': 'true',
+}
+
+/** Another engine creates the table with this column. */
+async function create(lake: Lake, field: Field): Promise<void> {
+  await lake.catalog.create('kafka.orders', {
+    schema: { type: 'struct', 'schema-id': 0, fields: [field] },
+    spec: { 'spec-id': 0, fields: [] },
+    properties: {},
+  })
+}
+
+test('without a schema, the structs in a column that is a map also get new fields', async () => {
+  using lake = new Lake()
+  const fields = [{ id: 4, name: 'a', required: false, type: 'long' }]
+  const ids = { 'key-id': 2, 'value-id': 3, 'value-required': false }
+  const type = { type: 'map', key: 'string', value: { type: 'struct', fields }, ...ids } as const
+  await create(lake, { id: 1, name: 'm', required: false, type })
+  const task = lake.task({ more: ANY_CASE })
+  await task.put([recordAt(0, { m: { x: { A: 1 }, y: { a: 2, b: 'new' } } })])
+  await task.close([PLACE])
+  const entries = [
+    { key: 'x', value: { a: 1n, b: null } },
+    { key: 'y', value: { a: 2n, b: 'new' } },
+  ]
+  assert.deepEqual(await lake.rows(), [[entries]])
+})

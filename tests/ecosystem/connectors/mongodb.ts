@@ -80,12 +80,23 @@ async function rejections(
       value: typedRecord(payload),
     })),
   )
-  await worker.put('typed', { ...connector('Sink', server), ...deadLetters, topics: 'typed' })
+  const indexed = client.db('copy').collection('indexed')
+  for (const index of [{ title: 'text' }, { tag: 'hashed' }, { place: '2d' }] as const)
+    await indexed.createIndex(index)
+  const places = [[500, 1], [1], [1, 'a'], ['a', 'b']].map((place) => ({ place }))
+  const misfits = [{ language: 'cs' }, { language: 5 }, { tag: [1] }, ...places]
+  await kafka.createTopic('indexed')
+  await kafka.produce(
+    'indexed',
+    misfits.map((payload) => ({ key: 'misfit', value: JSON.stringify({ schema: null, payload }) })),
+  )
+  const topics = 'typed,indexed'
+  await worker.put('typed', { ...connector('Sink', server), ...deadLetters, topics })
   await becomes('the number of documents', () => typed.countDocuments(), 3)
   await becomes(
     'the list of dead letters',
-    async () => (await kafka.records('dead')).map(({ key }) => key),
-    ['2'],
+    async () => (await kafka.records('dead')).map(({ key }) => String(key)).sort(),
+    ['2', ...misfits.map(() => 'misfit')],
   )
   const filter = {
     id: EVERY_TYPE.long,

@@ -23,8 +23,8 @@ interface Item {
  * size, a duplicate key, or an index that cannot hold it.
  */
 const DOCUMENT_CODES = new Set([
-  2, 9, 14, 15, 28, 40, 52, 53, 54, 55, 56, 57, 66, 121, 171, 10_334, 11_000, 16_755, 17_419,
-  17_420,
+  2, 9, 14, 15, 28, 34, 40, 52, 53, 54, 55, 56, 57, 66, 121, 171, 10_334, 11_000, 13_026, 13_027,
+  13_068, 16_746, 16_755, 16_766, 16_804, 17_261, 17_262, 17_419, 17_420,
 ])
 
 export function startSink(config: SinkConfig, context: SinkTaskContext): SinkTask {

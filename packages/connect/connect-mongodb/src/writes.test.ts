@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { DataError, parseSettings } from '@samsa/connect'
+import { DataError, parseSettings, Schema, Struct } from '@samsa/connect'
 import type { Properties, Value } from '@samsa/connect'
 import { BSON, Decimal128, Double, Int32, Long, ObjectId } from 'mongodb'
 import { readDocument } from './bson/reader.ts'
@@ -74,6 +74,17 @@ test('a placeholder within a change event does not replace a document', () => {
 test('a record without an id gets the same one each time', () => {
   assert.deepEqual(writes({}, { a: 1 }), writes({}, { a: 1 }))
   assert.notDeepEqual(writes({}, { a: 1 }), writes({}, { a: 1 }, null, 8))
+})
+
+test('structs whose optional _id is not set do not replace each other', () => {
+  const row = new Struct(Schema.struct({ _id: Schema.string({ optional: true }) }), [null])
+  const idOf = (...args: Parameters<typeof writes>) =>
+    writes(...args)[0]!['replaceOne'].filter._id.$eq
+  assert.deepEqual(idOf({}, row), idOf({}, {}))
+  assert.equal(idOf({ 'document.id.strategy': 'FullKeyStrategy' }, row, 1), 1)
+  // Null is also a valid id.
+  assert.equal(idOf({ 'document.id.strategy': 'ProvidedInValueStrategy' }, row), null)
+  assert.equal(idOf({}, '{"_id":null}'), null)
 })
 
 test('keys address documents', () => {

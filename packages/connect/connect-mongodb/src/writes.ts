@@ -1,6 +1,6 @@
 // The writes for a record. Repeating them after a crash leads to the same documents.
 import { hash } from 'node:crypto'
-import { DataError, rejectPlaceholders } from '@samsa/connect'
+import { DataError, rejectPlaceholders, Struct } from '@samsa/connect'
 import type { SinkRecord } from '@samsa/connect'
 import { BSON, UUID } from 'mongodb'
 import type { AnyBulkWriteOperation as Write, Document as Fields } from 'mongodb'
@@ -56,9 +56,10 @@ function documentWrites(config: SinkConfig, record: SinkRecord): Write[] {
   const own = document.get('_id')
   document.delete('_id')
   const fields = toFields(document)
-  const keepsOwn =
-    own !== undefined &&
-    (strategy === 'ProvidedInValueStrategy' || !config['document.id.strategy.overwrite.existing'])
+  // A struct cannot leave a field out.
+  const isUnset = own === null && record.value instanceof Struct
+  const isReplaced = isUnset || config['document.id.strategy.overwrite.existing']
+  const keepsOwn = own !== undefined && (strategy === 'ProvidedInValueStrategy' || !isReplaced)
   const isNew = !keepsOwn && POSITION_STRATEGIES.has(strategy)
   if (!isNew) rejectPlaceholders(record)
   if (keepsOwn && config['delete.on.null.values']) requireDeletable(config, record, own)

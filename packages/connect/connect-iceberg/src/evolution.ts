@@ -76,24 +76,37 @@ export function inCaseOf(type: Type | undefined, wanted: Type): Type {
 export function withOptionality(
   type: Type,
   schema: Schema | null,
-  { isNew, kept }: { readonly isNew: boolean; readonly kept: readonly number[] },
+  options: {
+    readonly isNew: boolean
+    readonly kept: readonly number[]
+    readonly ignoresCase: boolean
+  },
 ): Type {
+  const { isNew, kept, ignoresCase } = options
   return mapChildren(type, (field) => {
-    const child = childSchema(schema, field.name)
+    const child = childSchema(schema, field.name, ignoresCase)
     if (child === undefined) return field
     const required = isNew
       ? !child.optional
       : field.required && (!child.optional || kept.includes(field.id))
     // A column that is added must be optional, but what it contains need not be.
-    const inner = withOptionality(field.type, child, { isNew: isNew || field.id === 0, kept })
+    const inner = withOptionality(field.type, child, { ...options, isNew: isNew || field.id === 0 })
     return required === field.required && inner === field.type
       ? field
       : { ...field, required, type: inner }
   })
 }
 
-function childSchema(schema: Schema | null, name: string): Schema | undefined {
-  if (schema?.type === 'struct') return fieldOf(schema, name)?.schema
+function childSchema(
+  schema: Schema | null,
+  name: string,
+  ignoresCase: boolean,
+): Schema | undefined {
+  if (schema?.type === 'struct') {
+    const field = fieldOf(schema, name)
+    if (field !== undefined || !ignoresCase) return field?.schema
+    return schema.fields.find((other) => other.name.toLowerCase() === name.toLowerCase())?.schema
+  }
   if (schema?.type === 'array') return schema.items
   return schema?.type === 'map' && name === 'value' ? schema.values : undefined
 }

@@ -110,6 +110,7 @@ export class Draft {
       schema = withOptionality(schema, valueSchema, {
         isNew: this.#schema.fields.length === 0,
         kept: this.#current['identifier-field-ids'] ?? [],
+        ignoresCase,
       })
     if (schema !== this.#schema) checkColumns(schema)
     this.#schema = schema as StructType

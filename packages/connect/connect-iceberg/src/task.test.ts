@@ -394,3 +394,13 @@ test('without a schema, the structs in a column that is a map also get new field
   ]
   assert.deepEqual(await lake.rows(), [[entries]])
 })
+
+test('a required column becomes optional for a field whose name differs in case', async () => {
+  using lake = new Lake()
+  await create(lake, { id: 1, name: 'note', required: true, type: 'string' })
+  const schema = Schema.struct({ NOTE: Schema.string({ optional: true }) })
+  const task = lake.task({ more: { ...ANY_CASE, 'iceberg.tables.schema-force-optional': 'false' } })
+  await task.put([recordAt(0, new Struct(schema, [null]), schema)])
+  await task.close([PLACE])
+  assert.deepEqual([lake.rejected, await lake.rows()], [[], [[null]]])
+})

@@ -69,6 +69,21 @@ export function inCaseOf(type: Type | undefined, wanted: Type): Type {
   })
 }
 
+/** Throws a DataError if fields of `wanted` that differ only in case would fill one column. */
+export function checkCases(type: Type | undefined, wanted: Type): void {
+  if (typeof type !== 'object' || typeof wanted !== 'object') return
+  const hasEntries = type.type === 'map' && wanted.type === 'struct'
+  const columns = new Map(childrenOf(type).map((column) => [column.name.toLowerCase(), column]))
+  const names = new Map<string, string>()
+  for (const { name, type: child } of childrenOf(wanted)) {
+    const other = names.get(name.toLowerCase())
+    if (other !== undefined && !hasEntries)
+      throw new DataError(`The fields ${other} and ${name} have the same column`)
+    names.set(name.toLowerCase(), name)
+    checkCases(hasEntries ? type.value : columns.get(name.toLowerCase())?.type, child)
+  }
+}
+
 /**
  * `type` after records with this schema. If it `isNew`, the fields that they require are required.
  * Otherwise those that they do not require become optional, except for the ids `kept`.

@@ -56,11 +56,13 @@ export class RowMaker {
   readonly #names: readonly string[]
   readonly #coerces: boolean
   readonly #ignoresCase: boolean
+  readonly #evolves: boolean
 
   constructor(schema: Pick<StructType, 'fields'>, config: IcebergConfig) {
     const metadataColumns = config['iceberg.tables.metadata-columns']
     this.#coerces = config['iceberg.tables.type-mapping'] === 'apache'
     this.#ignoresCase = config['iceberg.tables.schema-case-insensitive']
+    this.#evolves = config['iceberg.tables.evolve-schema-enabled']
     this.#names = schema.fields.map(({ name }) => name)
     this.#columns = schema.fields.map((field) => {
       const convert = this.#converter(field, field.name)
@@ -99,8 +101,16 @@ export class RowMaker {
       : convert(source.get(field, !field.schema.optional), field.schema)
   }
 
-  #converter(field: Field, path: string): Convert {
-    const convert = this.#unchecked(field, path)
+  /** A schema does not show the keys of a map, and Iceberg adds no field to their type. */
+  #checkMembers(source: Source, columns: readonly Field[], path: string): void {
+    const taken = columns.map(({ name }) => (this.#ignoresCase ? spelling(source, name) : name))
+    const lost = namesIn(source)?.find((name) => !taken.includes(name) && source.get(name) !== null)
+    if (lost !== undefined)
+      throw new DataError(`The struct ${path} has no field for ${lost}, and cannot get one`)
+  }
+
+  #converter(field: Field, path: string, isInKey = false): Convert {
+    const convert = this.#unchecked(field, path, isInKey)
     const typeName = typeof field.type === 'string' ? field.type : field.type.type
     return (value, schema) => {
       this.bytes +=
@@ -116,7 +126,7 @@ export class RowMaker {
     }
   }
 
-  #unchecked({ type }: Field, path: string): Convert {
+  #unchecked({ type }: Field, path: string, isInKey: boolean): Convert {
     if (typeof type === 'string') {
       const convert = primitiveConverter(type)
       if (!this.#coerces) return convert
@@ -128,7 +138,11 @@ export class RowMaker {
     }
     const children = childrenOf(type).map((child) => ({
       name: child.name,
-      convert: this.#converter(child, `${path}.${child.name}`),
+      convert: this.#converter(
+        child,
+        `${path}.${child.name}`,
+        isInKey || (type.type === 'map' && child.name === 'key'),
+      ),
     }))
     const [first, second] = children.map(({ convert }) => convert)
     if (type.type === 'list')
@@ -148,13 +162,13 @@ export class RowMaker {
           }))
         )
       }
-    return (value) => {
+    return (value, schema) => {
       const source = sourceOf(value)
-      return (
-        source &&
-        Object.fromEntries(
-          children.map(({ name, convert }) => [name, this.#member(source, name, convert)]),
-        )
+      if (source === undefined) return undefined
+      if (this.#evolves && (isInKey || schema?.type === 'map'))
+        this.#checkMembers(source, type.fields, path)
+      return Object.fromEntries(
+        children.map(({ name, convert }) => [name, this.#member(source, name, convert)]),
       )
     }
   }

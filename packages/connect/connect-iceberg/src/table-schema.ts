@@ -5,7 +5,14 @@ import { currentSchema, highestId, parsePartitionSpec } from '@samsa/iceberg'
 import type { Catalog, Field, StructType, Table, TableSchema, Type, Update } from '@samsa/iceberg'
 import { hasIds } from './changes.ts'
 import { buildStruct, wantedType } from './column-types.ts'
-import { checkColumns, inCaseOf, widened, withIds, withOptionality } from './evolution.ts'
+import {
+  checkCases,
+  checkColumns,
+  inCaseOf,
+  widened,
+  withIds,
+  withOptionality,
+} from './evolution.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
 import { findIdFields, keyNames } from './row-ids.ts'
 import type { IcebergConfig } from './settings.ts'
@@ -101,6 +108,7 @@ export class Draft {
         `The field ${clash.name} has the name of one of iceberg.tables.metadata-columns`,
       )
     const ignoresCase = this.#config['iceberg.tables.schema-case-insensitive']
+    if (ignoresCase) checkCases(this.#schema, wanted)
     let schema = widened(
       this.#schema,
       ignoresCase ? inCaseOf(this.#schema, wanted) : wanted,

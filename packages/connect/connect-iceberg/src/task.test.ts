@@ -3,7 +3,7 @@ import { existsSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { test } from 'node:test'
 import { Decimal, fromJsonText, RetriableError, Schema, Struct } from '@samsa/connect'
-import type { SinkRecord } from '@samsa/connect'
+import type { SinkRecord, Value } from '@samsa/connect'
 import { ancestry, openCatalog, UnavailableError } from '@samsa/iceberg'
 import type { Catalog, Field } from '@samsa/iceberg'
 import { present, Prng } from '@samsa/stdx'
@@ -403,4 +403,29 @@ test('a required column becomes optional for a field whose name differs in case'
   await task.put([recordAt(0, new Struct(schema, [null]), schema)])
   await task.close([PLACE])
   assert.deepEqual([lake.rejected, await lake.rows()], [[], [[null]]])
+})
+
+test('a record is rejected if a part of it can get no column', async (t) => {
+  const fields = [{ id: 4, name: 'a', required: false, type: 'long' }]
+  const struct = { type: 'struct', fields } as const
+  const ids = { 'key-id': 2, 'value-id': 3, 'value-required': false }
+  const byStruct = { type: 'map', key: struct, value: 'long', ...ids } as const
+  const mapOf = (keys: Schema, ...entries: Value[]): SinkRecord => {
+    const schema = Schema.struct({ m: Schema.map(keys, Schema.int64()) })
+    return recordAt(0, new Struct(schema, [new Map(entries.map((key) => [key, 1n]))]), schema)
+  }
+  const wide = Schema.struct({ a: Schema.int64(), b: Schema.int64() })
+  for (const [type, record, reason] of [
+    [struct, recordAt(0, { m: { a: 1, A: 2 } }), /fields a and A have the same column/],
+    [struct, mapOf(Schema.string(), 'A', 'b'), /struct m has no field for b/],
+    [byStruct, mapOf(wide, new Struct(wide, [1n, 2n])), /struct m.key has no field for b/],
+  ] as const)
+    await t.test(reason.source, async () => {
+      using lake = new Lake()
+      await create(lake, { id: 1, name: 'm', required: false, type })
+      const task = lake.task({ more: ANY_CASE })
+      await task.put([record])
+      await task.close([PLACE])
+      assert.match(lake.rejected.join(), reason)
+    })
 })

@@ -23,7 +23,7 @@ interface Archive {
 /** A subject, a context (`:.name:`), or with an empty name the default context. */
 interface Scope {
   readonly name: string
-  readonly config?: { readonly compatibilityLevel?: string } | undefined
+  readonly config?: { readonly compatibilityLevel?: string; readonly alias?: string } | undefined
   readonly mode?: RegistryMode | undefined
   /** The highest id that a context has given out. */
   readonly maxId?: number | undefined
@@ -34,6 +34,10 @@ export async function exportArchive(terminal: Terminal, options: SchemasOptions)
   const subjects = await client.subjects({ deleted: true })
   const schemas: RegisteredSchema[] = []
   for (const subject of subjects) {
+    if ((await ownConfig(client, subject))?.alias) {
+      schemas.push(...(await versionsBehindAlias(client, subject)))
+      continue
+    }
     const live = new Set(await unlessMissing(client.versions(subject)))
     for (const version of (await unlessMissing(client.versions(subject, { deleted: true }))) ?? [])
       schemas.push({
@@ -48,9 +52,7 @@ export async function exportArchive(terminal: Terminal, options: SchemasOptions)
     const { maxId } = idIn.has(name)
       ? await client.request<Scope>('GET', `/schemas/ids/${idIn.get(name)}`, { query })
       : { maxId: undefined }
-    const config = await unlessMissing(
-      client.request<Scope['config']>('GET', pathOf('config', name)),
-    )
+    const config = await ownConfig(client, name)
     // The whole source is usually read-only during a move, which must not carry over. Karapace
     // reports READWRITE for every subject.
     const mode = name === '' ? undefined : await ownMode(client, name)
@@ -59,6 +61,25 @@ export async function exportArchive(terminal: Terminal, options: SchemasOptions)
   const keys = await exportKeys(client, schemas)
   const archive: Archive = { schemas, scopes, keys: keys.length > 0 ? keys : undefined }
   await terminal.out(`${JSON.stringify(archive, undefined, 2)}\n`)
+}
+
+/** The paths of an alias lead to another subject, so only a search finds its own versions. */
+async function versionsBehindAlias(
+  client: SchemaRegistryClient,
+  subject: string,
+): Promise<RegisteredSchema[]> {
+  const search = async (deleted: boolean): Promise<RegisteredSchema[]> => {
+    const found: RegisteredSchema[] = []
+    for (;;) {
+      const query = { subjectPrefix: subject, deleted, offset: found.length }
+      const page = await client.request<RegisteredSchema[]>('GET', '/schemas', { query })
+      if (page.length === 0) return found.filter((stored) => stored.subject === subject)
+      found.push(...page)
+    }
+  }
+  const all = await search(true)
+  const live = new Set((await search(false)).map(({ version }) => version))
+  return all.map((stored) => ({ ...stored, deleted: !live.has(stored.version) }))
 }
 
 /**
@@ -79,7 +100,7 @@ export async function importArchive(
   // A producer that found its schema here before its key would create another key.
   if (keys.length > 0 || options.onlyKeys) await importKeys(terminal, client, keys)
   if (options.onlyKeys) return { versions: 0, keks: keys.length }
-  const ordered = referencesFirst(schemas)
+  const ordered = referencesFirst(await withoutAliases(client, schemas))
   await inImportMode(client, new Set(schemas.map(({ subject }) => subject)), async () => {
     for (const {
       subject,
@@ -138,6 +159,35 @@ function parseArchive(json: string): Archive {
   }
 }
 
+/**
+ * A version that is sent to an alias would end up in another subject. So the registry must have it
+ * already, as it does when an import is repeated.
+ */
+async function withoutAliases(
+  client: SchemaRegistryClient,
+  schemas: readonly RegisteredSchema[],
+): Promise<RegisteredSchema[]> {
+  const others: RegisteredSchema[] = []
+  for (const [subject, versions] of Map.groupBy(schemas, (schema) => schema.subject)) {
+    const alias = (await ownConfig(client, subject))?.alias
+    if (!alias) {
+      others.push(...versions)
+      continue
+    }
+    const present = new Set((await versionsBehindAlias(client, subject)).map(identityOf))
+    const missing = versions.find((version) => !present.has(identityOf(version)))
+    if (missing !== undefined)
+      throw new CommandError(
+        `Cannot import version ${missing.version} of ${subject}: the subject is an alias of ${alias} in this registry`,
+      )
+  }
+  return others
+}
+
+function identityOf({ version, id, schema }: RegisteredSchema): string {
+  return `${version} ${id} ${schema}`
+}
+
 function referencesFirst(schemas: readonly RegisteredSchema[]): RegisteredSchema[] {
   const waiting = new Map(schemas.map((schema) => [`${schema.version} ${schema.subject}`, schema]))
   const ordered: RegisteredSchema[] = []
@@ -190,6 +240,10 @@ async function inImportMode(
         ? unlessMissing(client.request('DELETE', pathOf('mode', subject)))
         : client.setMode(mode, subject))
   }
+}
+
+async function ownConfig(client: SchemaRegistryClient, name: string): Promise<Scope['config']> {
+  return await unlessMissing(client.request<Scope['config']>('GET', pathOf('config', name)))
 }
 
 /** Older registries have no modes at all. */

@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict'
+import { Readable } from 'node:stream'
+import { after, test } from 'node:test'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { SchemaRegistryClient } from '@samsa/serde'
+import { startKafka } from '@samsa/testing'
+import { exportArchive, importArchive } from './archive.ts'
+
+const [from, to] = await Promise.all([
+  startKafka({ registry: true }),
+  startKafka({ registry: true }),
+])
+const source = new SchemaRegistryClient({ url: from.registryUrl })
+const target = new SchemaRegistryClient({ url: to.registryUrl })
+after(() => Promise.all([from.close(), to.close()]))
+
+const named = (name: string) => ({ schema: `{"type":"fixed","name":"${name}","size":1}` })
+
+async function move(): Promise<void> {
+  let archive = ''
+  const terminal = {
+    stdin: Readable.from([]),
+    interactive: false,
+    clock: createNodeWorld().clock,
+    interrupted: new AbortController().signal,
+    err: () => undefined,
+    out: async (text: Uint8Array | string) => void (archive += String(text)),
+  }
+  await exportArchive(terminal, { registry: from.registryUrl })
+  const stdin = Readable.from([archive])
+  await importArchive({ ...terminal, stdin }, undefined, { registry: to.registryUrl })
+}
+
+test('a move keeps the versions that a subject had before it became an alias', async () => {
+  await source.setCompatibility('NONE', 'old')
+  const deleted = await source.register('old', named('A'))
+  const live = await source.register('old', named('B'))
+  await source.deleteVersion('old', 1)
+  await source.register('old-renamed', named('C'))
+  await source.request('PUT', '/config/old', { body: { alias: 'old-renamed' } })
+  // The second import finds the alias in the target.
+  await move()
+  await move()
+  assert.partialDeepStrictEqual(await target.schemaById(deleted.id), {
+    ...named('A'),
+    deleted: true,
+  })
+  assert.partialDeepStrictEqual(await target.schemaById(live.id), { ...named('B'), deleted: false })
+  assert.deepEqual(await target.versions('old', { deleted: true }), [1])
+})
+
+test('an import adds no version to the subject that an alias in the target stands for', async () => {
+  await source.register('a', named('D'))
+  await source.register('b', named('D'))
+  await target.request('PUT', '/config/a', { body: { alias: 'b' } })
+  await assert.rejects(move(), /version 1 of a: the subject is an alias of b/)
+  await target.request('DELETE', '/config/a')
+})

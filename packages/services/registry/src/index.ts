@@ -3,5 +3,5 @@ export type { Authenticate, Caller, RegistryOptions, RegistrySettings } from './
 export { startRegistry } from './registry-server.ts'
 export { readRegistrySettings, startRegistryService } from './service.ts'
 export { compatibilityLevels } from './state/settings.ts'
-export { contextOf, qualified } from './state/subject-name.ts'
+export { contextOf, GLOBAL_CONTEXT, qualified } from './state/subject-name.ts'
 export { registryKeys } from './settings.ts'

@@ -56,3 +56,15 @@ test('an import adds no version to the subject that an alias in the target stand
   await assert.rejects(move(), /version 1 of a: the subject is an alias of b/)
   await target.request('DELETE', '/config/a')
 })
+
+test('a move keeps the configuration of the global context in force', async () => {
+  const subjects = ['plain', ':.test:plain']
+  const levels = () => Promise.all(subjects.map((subject) => target.compatibility(subject)))
+  await target.request('DELETE', '/config')
+  await source.setCompatibility('FULL', ':.__GLOBAL:')
+  await move()
+  assert.deepEqual(await levels(), ['FULL', 'FULL'])
+  await source.setCompatibility('BACKWARD')
+  await move()
+  assert.deepEqual(await levels(), ['BACKWARD', 'FULL'])
+})

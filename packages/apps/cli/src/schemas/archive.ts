@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
-import { contextOf, qualified } from '@samsa/registry'
+import { isDeepStrictEqual } from 'node:util'
+import { contextOf, GLOBAL_CONTEXT, qualified } from '@samsa/registry'
 import { RegistryError, unlessMissing } from '@samsa/serde'
 import type { RegisteredSchema, RegistryMode, SchemaRegistryClient } from '@samsa/serde'
 import { counted, messageOf } from '@samsa/stdx'
@@ -29,6 +30,8 @@ interface Scope {
   readonly maxId?: number | undefined
 }
 
+const DEFAULT_CONFIG = { compatibilityLevel: 'BACKWARD' }
+
 export async function exportArchive(terminal: Terminal, options: SchemasOptions): Promise<void> {
   const client = await registryClient(options)
   const subjects = await client.subjects({ deleted: true })
@@ -47,12 +50,16 @@ export async function exportArchive(terminal: Terminal, options: SchemasOptions)
   }
   const idIn = new Map(schemas.map(({ subject, id }) => [contextOf(subject), id]))
   const scopes: Scope[] = []
+  const global = await ownConfig(client, GLOBAL_CONTEXT)
+  const hasGlobal = global !== undefined && !isDeepStrictEqual(global, DEFAULT_CONFIG)
+  if (hasGlobal) scopes.push({ name: GLOBAL_CONTEXT, config: global })
   for (const name of new Set([...subjects, ...idIn.keys(), ''])) {
     const query = { fetchMaxId: true, subject: name || undefined }
     const { maxId } = idIn.has(name)
       ? await client.request<Scope>('GET', `/schemas/ids/${idIn.get(name)}`, { query })
       : { maxId: undefined }
-    const config = await ownConfig(client, name)
+    const config =
+      name === '' && hasGlobal ? await configOverGlobal(client) : await ownConfig(client, name)
     // The whole source is usually read-only during a move, which must not carry over. Karapace
     // reports READWRITE for every subject.
     const mode = name === '' ? undefined : await ownMode(client, name)
@@ -244,6 +251,16 @@ async function inImportMode(
 
 async function ownConfig(client: SchemaRegistryClient, name: string): Promise<Scope['config']> {
   return await unlessMissing(client.request<Scope['config']>('GET', pathOf('config', name)))
+}
+
+/**
+ * Without a configuration of its own, the default context reports the registry's default, but
+ * follows the global context. A copy of that default would hide the global configuration.
+ */
+async function configOverGlobal(client: SchemaRegistryClient): Promise<Scope['config']> {
+  const own = await ownConfig(client, '')
+  const inForce = await client.request('GET', '/config', { query: { defaultToGlobal: true } })
+  return isDeepStrictEqual(own, inForce) ? own : undefined
 }
 
 /** Older registries have no modes at all. */

@@ -68,3 +68,12 @@ test('a move keeps the configuration of the global context in force', async () =
   await move()
   assert.deepEqual(await levels(), ['BACKWARD', 'FULL'])
 })
+
+test('an import can be repeated after it has made a context read-only', async () => {
+  await source.register(':.frozen:s', named('E'))
+  await source.setCompatibility('FULL', ':.frozen:')
+  await source.setMode('READONLY', ':.frozen:')
+  await move()
+  await move()
+  assert.equal(await target.mode(':.frozen:s'), 'READONLY')
+})

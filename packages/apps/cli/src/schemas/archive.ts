@@ -108,7 +108,10 @@ export async function importArchive(
   if (keys.length > 0 || options.onlyKeys) await importKeys(terminal, client, keys)
   if (options.onlyKeys) return { versions: 0, keks: keys.length }
   const ordered = referencesFirst(await withoutAliases(client, schemas))
-  await inImportMode(client, new Set(schemas.map(({ subject }) => subject)), async () => {
+  const changing = new Set(schemas.map(({ subject }) => subject))
+  // An earlier attempt may have made a context read-only, which also locks its configuration.
+  for (const { name, mode } of scopes) if (mode !== undefined) changing.add(name)
+  await inImportMode(client, changing, async () => {
     for (const {
       subject,
       version,

@@ -161,3 +161,27 @@ test('encryption keys follow with their age, and none is replaced by another', a
   )
   assert.deepEqual((await Promise.all(kept)).sort(), ['ours', 'theirs', 'theirs'])
 })
+
+test('a subject is copied though another context has its name', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  await theirs.register(':.staging:pay', { schema: '"int"' })
+  const { id } = await theirs.register('pay', { schema: '"string"' })
+  assert.deepEqual(await copy(), [])
+  assert.partialDeepStrictEqual(await ours.version('pay'), { subject: 'pay', id })
+})
+
+test('the versions of a subject that has become an alias are copied', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  await theirs.setCompatibility('NONE')
+  await theirs.register('old', { schema: '"int"' })
+  const { id } = await theirs.register('old', { schema: '"long"' })
+  await theirs.deleteVersion('old', 1)
+  await theirs.register('new', { schema: '"string"' })
+  await theirs.request('PUT', '/config/old', { body: { alias: 'new' } })
+  assert.deepEqual(await copy(), [])
+  assert.equal((await ours.schemaById(id)).schema, '"long"')
+  assert.deepEqual(await ours.versions('old', { deleted: true }), [1, 2])
+  assert.deepEqual(await ours.versions('old'), [2])
+})

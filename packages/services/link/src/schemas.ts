@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { StoredClient } from '@samsa/config'
 import type { World } from '@samsa/ports'
-import { contextOf, qualified } from '@samsa/registry'
+import { contextOf, qualified, searchVersions } from '@samsa/registry'
 import { hasEncryptionRule } from '@samsa/registry/key-transfer'
 import { RegistryError, SchemaRegistryClient, unlessMissing } from '@samsa/serde'
 import type { CompatibilityLevel, RegisteredSchema } from '@samsa/serde'
@@ -85,7 +85,16 @@ export class SchemaCopier {
       unlessMissing(source.version(subject, 'latest', WITH_DELETED)),
       unlessAbsent(source.compatibility(subject)).then((own) => own ?? source.compatibility()),
     ])
-    return { subject, versions, live, latestId: latest?.id, compatibility }
+    // The paths of an alias have led to another subject.
+    const own = latest?.subject === subject ? [] : await ownVersions(source, subject)
+    if (own.length === 0) return { subject, versions, live, latestId: latest?.id, compatibility }
+    return {
+      subject,
+      versions: own.map(({ version }) => version),
+      live: own.flatMap(({ version, deleted }) => (deleted === true ? [] : version)),
+      latestId: own.at(-1)?.id,
+      compatibility,
+    }
   }
 
   /** Also those that the source has deleted for good since they were copied. */
@@ -115,19 +124,34 @@ export class SchemaCopier {
   async #copyVersion(subject: string, version: number, referrers: string[]): Promise<void> {
     const key = `${version} ${subject}`
     if (this.#compared.has(key) || referrers.includes(key)) return
-    const theirs = await this.#source.version(subject, version, WITH_DELETED)
+    const theirs = await this.#sourceVersion(subject, version)
     this.#hasEncryption ||= hasEncryptionRule(theirs)
     for (const reference of theirs.references ?? []) {
       const name = qualified(reference.subject, contextOf(subject))
       await this.#copyVersion(name, reference.version, [...referrers, key])
     }
-    const ours = await unlessMissing(this.#target.version(subject, version, WITH_DELETED))
+    const ours = await this.#targetVersion(theirs.subject, version)
     const { id } = ours ?? (await this.#import(theirs))
     if (id !== theirs.id)
       throw new Error(`version ${version} has the id ${id} here, and ${theirs.id} at the source`)
     if (ours !== undefined && !(await this.#isSameSchema(theirs, ours)))
       throw new Error(`the id ${id} stands for another schema here than at the source`)
     this.#compared.add(key)
+  }
+
+  /** A reference can name an alias without versions. It then gets that of the other subject. */
+  async #sourceVersion(subject: string, version: number): Promise<RegisteredSchema> {
+    const request = this.#source.version(subject, version, WITH_DELETED)
+    if ((await unlessMissing(request))?.subject === subject) return await request
+    const own = await ownVersions(this.#source, subject)
+    return own.find((stored) => stored.version === version) ?? (await request)
+  }
+
+  /** For a subject that it lacks, a registry returns the version of another context. */
+  async #targetVersion(subject: string, version: number): Promise<RegisteredSchema | undefined> {
+    const found = await unlessMissing(this.#target.version(subject, version, WITH_DELETED))
+    if (found === undefined || found.subject === subject) return found
+    return (await ownVersions(this.#target, subject)).find((stored) => stored.version === version)
   }
 
   /** Two registries can print one schema differently, so ours looks up that of the source. */
@@ -164,6 +188,14 @@ export class SchemaCopier {
     const request = this.#target.request<{ mode: string }>('GET', modePath(subject))
     return (await unlessAbsent(request))?.mode
   }
+}
+
+/** None in a registry that lacks the search. */
+async function ownVersions(
+  registry: SchemaRegistryClient,
+  subject: string,
+): Promise<RegisteredSchema[]> {
+  return (await unlessAbsent(searchVersions(registry, subject))) ?? []
 }
 
 function modePath(subject: string): string {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { text } from 'node:stream/consumers'
 import { isDeepStrictEqual } from 'node:util'
-import { contextOf, GLOBAL_CONTEXT, qualified } from '@samsa/registry'
+import { contextOf, GLOBAL_CONTEXT, qualified, searchVersions } from '@samsa/registry'
 import { RegistryError, unlessMissing } from '@samsa/serde'
 import type { RegisteredSchema, RegistryMode, SchemaRegistryClient } from '@samsa/serde'
 import { counted, messageOf } from '@samsa/stdx'
@@ -38,7 +38,7 @@ export async function exportArchive(terminal: Terminal, options: SchemasOptions)
   const schemas: RegisteredSchema[] = []
   for (const subject of subjects) {
     if ((await ownConfig(client, subject))?.alias) {
-      schemas.push(...(await versionsBehindAlias(client, subject)))
+      schemas.push(...(await searchVersions(client, subject)))
       continue
     }
     const live = new Set(await unlessMissing(client.versions(subject)))
@@ -68,25 +68,6 @@ export async function exportArchive(terminal: Terminal, options: SchemasOptions)
   const keys = await exportKeys(client, schemas)
   const archive: Archive = { schemas, scopes, keys: keys.length > 0 ? keys : undefined }
   await terminal.out(`${JSON.stringify(archive, undefined, 2)}\n`)
-}
-
-/** The paths of an alias lead to another subject, so only a search finds its own versions. */
-async function versionsBehindAlias(
-  client: SchemaRegistryClient,
-  subject: string,
-): Promise<RegisteredSchema[]> {
-  const search = async (deleted: boolean): Promise<RegisteredSchema[]> => {
-    const found: RegisteredSchema[] = []
-    for (;;) {
-      const query = { subjectPrefix: subject, deleted, offset: found.length }
-      const page = await client.request<RegisteredSchema[]>('GET', '/schemas', { query })
-      if (page.length === 0) return found.filter((stored) => stored.subject === subject)
-      found.push(...page)
-    }
-  }
-  const all = await search(true)
-  const live = new Set((await search(false)).map(({ version }) => version))
-  return all.map((stored) => ({ ...stored, deleted: !live.has(stored.version) }))
 }
 
 /**
@@ -184,7 +165,7 @@ async function withoutAliases(
       others.push(...versions)
       continue
     }
-    const present = new Set((await versionsBehindAlias(client, subject)).map(identityOf))
+    const present = new Set((await searchVersions(client, subject)).map(identityOf))
     const missing = versions.find((version) => !present.has(identityOf(version)))
     if (missing !== undefined)
       throw new CommandError(

@@ -45,6 +45,11 @@ and the commands that print code have no \`--json\`.
 | 3 | the command has run and found something: a difference, a loss, or a problem that its description names |
 | 130, 143 | ended by Ctrl-C or SIGTERM |
 
+### The client file of produce and consume
+
+Besides the settings of the connection, \`produce\` takes \`max.request.size\` from the client file.
+Raise it for records of more than 1 MiB.
+
 ### Tombstones and the last records
 
 A tombstone is a record whose value is null, which is not the same as an empty one. \`--json\` shows

@@ -159,3 +159,14 @@ test('--until-end prints nothing that is written after its start, also in a grou
   )
   assert.equal(out, 'a\n')
 })
+
+test('produce takes the limit for large records from the client file', async () => {
+  const configs = { 'max.message.bytes': '2000000' }
+  ;(await kafka.admin().createTopics([{ name: 'large', partitions: 1, configs }])).all()
+  const file = join(folder.path, 'large.properties')
+  const input = `${'x'.repeat(1_500_000)}\n`
+  writeFileSync(file, 'max.request.size=2000000\ntransactional.id=of-an-application\n')
+  await samsa(`produce large -b ${broker.bootstrapServers} --command-config ${file}`, { input })
+  const { out } = await samsa(`consume large --last 2 -b ${broker.bootstrapServers}`)
+  assert.equal(out.length, input.length)
+})

@@ -1,13 +1,13 @@
 import { createReadStream } from 'node:fs'
 import { Producer } from '@samsa/client'
-import type { OutgoingHeader, ProducerRecord } from '@samsa/client'
+import type { Cluster, OutgoingHeader, ProducerRecord } from '@samsa/client'
 import { unlessAborted } from '@samsa/ports'
 import { compressionTypes } from '@samsa/protocol'
 import type { CompressionType } from '@samsa/protocol'
 import { asBuffer } from '@samsa/stdx'
 import { closingOf, codeAfter, CommandError, lines, Progress } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { withCluster } from '../connection.ts'
+import { clientProperties, withClusterOf } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
 import { payloadWriter, warnOfKeySchema } from './payloads.ts'
 import type { PayloadOptions } from './payloads.ts'
@@ -50,8 +50,12 @@ export async function produce(
   const hasKeys = tombstones || options.keySeparator !== undefined
   if (options.keyMessage !== undefined && !hasKeys)
     throw new CommandError('--key-message needs --key-separator')
-  return await withCluster(options, async (cluster) => {
+  const properties = await clientProperties(options)
+  // The file may be that of an application, whose serializers and transactions do not apply.
+  const maxRequestSize = properties['max.request.size']
+  const send = async (cluster: Cluster): Promise<number> => {
     const producer = new Producer(cluster, {
+      maxRequestSize: maxRequestSize === undefined ? undefined : Number(maxRequestSize),
       acks,
       compressionType: compression,
       batchSize: options.batchSize,
@@ -95,7 +99,8 @@ export async function produce(
       await finish(terminal, producer, progress, topic, options)
     }
     return codeAfter(terminal.interrupted)
-  })
+  }
+  return await withClusterOf(properties, send, { world: options.world })
 }
 
 /**

@@ -48,7 +48,8 @@ and the commands that print code have no \`--json\`.
 ### The client file of produce and consume
 
 Besides the settings of the connection, \`produce\` takes \`max.request.size\` from the client file.
-Raise it for records of more than 1 MiB.
+Raise it for records of more than 1 MiB. \`consume\` takes
+\`isolation.level\`, and with \`--group\` also \`auto.offset.reset\`. Flags have priority.
 
 ### Tombstones and the last records
 

@@ -170,3 +170,18 @@ test('produce takes the limit for large records from the client file', async () 
   const { out } = await samsa(`consume large --last 2 -b ${broker.bootstrapServers}`)
   assert.equal(out.length, input.length)
 })
+
+test('consume takes the isolation level and the start of a group from the client file', async () => {
+  await broker.produce('isolated', 'kept')
+  await using producer = kafka.producer({ transactionalId: 'isolated' })
+  await producer.initTransactions()
+  producer.beginTransaction()
+  await producer.send({ topic: 'isolated', value: 'aborted' })
+  await producer.abortTransaction()
+  const file = join(folder.path, 'isolated.properties')
+  writeFileSync(file, 'isolation.level=read_committed\nauto.offset.reset=earliest\n')
+  const line = `consume isolated --until-end -b ${broker.bootstrapServers} --command-config ${file}`
+  for (const options of ['--from-beginning', '--last 5', '-g isolated'])
+    assert.equal((await samsa(`${line} ${options}`)).out, 'kept\n', options)
+  assert.equal((await samsa(`${line} -g isolated-late --from latest`)).out, '')
+})

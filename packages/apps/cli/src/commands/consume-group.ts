@@ -9,7 +9,6 @@ import type { Admin, Consumer, ConsumerRecord, TopicPartitionOffset } from '@sam
 import { staysIdle } from '@samsa/service-kit/cluster'
 import { clientWarnings, codeAfter, CommandError, Progress } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { clientProperties } from '../connection.ts'
 import type { ConsumeOptions, Line } from './consume.ts'
 import { endNotReached, watchDeletion } from './until-end.ts'
 
@@ -25,18 +24,19 @@ export async function consumeInGroup(
   terminal: Terminal,
   topic: string,
   group: string,
-  options: ConsumeOptions,
+  options: ConsumeOptions & { readonly properties: Readonly<Record<string, string>> },
   format: (record: ConsumerRecord) => Line | Promise<Line>,
 ): Promise<number> {
   if (options.partition.length > 0)
     throw new CommandError(
       '--partition cannot be used with --group: the group assigns the partitions',
     )
-  const kafka = new Kafka({ ...(await clientProperties(options)), logger: clientWarnings })
+  const start = chooseStart(options)
+  const kafka = new Kafka({ ...options.properties, logger: clientWarnings })
   await using consumer = kafka.consumer({
     groupId: group,
     allowAutoCreateTopics: false,
-    autoOffsetReset: chooseStart(options),
+    ...(start !== undefined && { autoOffsetReset: start }),
     enableAutoCommit: false,
     isolationLevel: options.readCommitted ? 'read_committed' : 'read_uncommitted',
   })
@@ -163,8 +163,9 @@ async function commit(
   }
 }
 
-function chooseStart({ from, fromBeginning }: ConsumeOptions): 'earliest' | 'latest' {
-  if (from === undefined) return fromBeginning ? 'earliest' : 'latest'
+/** Undefined leaves it to `auto.offset.reset`. */
+function chooseStart({ from, fromBeginning }: ConsumeOptions): 'earliest' | 'latest' | undefined {
+  if (from === undefined) return fromBeginning ? 'earliest' : undefined
   if (from === 'earliest' || from === 'latest') return from
   throw new CommandError(
     `--from ${from} cannot be used with --group: use earliest or latest, or change the group's offsets with 'samsa groups reset'`,

@@ -4,7 +4,7 @@ import type { Cluster, FetchedRecords, OffsetPosition, PartitionPosition } from 
 import type { BoundedRecord } from '@samsa/protocol'
 import { codeAfter, CommandError, Progress } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
-import { withCluster } from '../connection.ts'
+import { clientProperties, withClusterOf } from '../connection.ts'
 import { parseTimeMs } from '../options.ts'
 import { lastRecords } from './last-records.ts'
 import { endNotReached, watchDeletion } from './until-end.ts'
@@ -83,17 +83,24 @@ function toJson(bytes: Buffer | null): string | { base64: string } | null {
 export async function consume(
   terminal: Terminal,
   topic: string,
-  options: ConsumeOptions,
+  flags: ConsumeOptions,
 ): Promise<number> {
-  const format = createFormatter(terminal, topic, options)
+  const format = createFormatter(terminal, topic, flags)
+  const properties = await clientProperties(flags)
+  const isIsolated = properties['isolation.level']?.trim().toLowerCase() === 'read_committed'
+  const options = { ...flags, readCommitted: flags.readCommitted || isIsolated }
   if (options.group !== undefined) {
     const { consumeInGroup } = await import('./consume-group.ts')
-    return await consumeInGroup(terminal, topic, options.group, options, (record) =>
-      format(record, record),
+    return await consumeInGroup(
+      terminal,
+      topic,
+      options.group,
+      { ...options, properties },
+      (record) => format(record, record),
     )
   }
   const from = parsePosition(options)
-  return await withCluster(options, async (cluster) => {
+  const read = async (cluster: Cluster): Promise<number> => {
     const metadata = await cluster.topic(topic)
     const partitions =
       options.partition.length > 0
@@ -130,7 +137,8 @@ export async function consume(
     }
     if (!options.quiet) progress.finish()
     return output.hasSkipped ? 1 : codeAfter(terminal.interrupted)
-  })
+  }
+  return await withClusterOf(properties, read, { world: options.world })
 }
 
 async function printFrom(

@@ -177,7 +177,7 @@ export function consume(command: Command, terminal: Terminal, exit: (code: numbe
     )
     .option(
       '-g, --group <id>',
-      "read as a member of this group: start at the group's offsets and commit the offsets of printed records",
+      "read as a member of this group: start at the group's offsets and commit the offsets of printed records. Where a group starts at the end, that offset is committed too",
     )
     .option('--read-committed', 'omit records of open and aborted transactions', false)
     .option('-q, --quiet', 'print no progress and no summary', false)

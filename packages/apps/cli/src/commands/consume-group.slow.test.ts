@@ -185,3 +185,14 @@ test('consume takes the isolation level and the start of a group from the client
     assert.equal((await samsa(`${line} ${options}`)).out, 'kept\n', options)
   assert.equal((await samsa(`${line} -g isolated-late --from latest`)).out, '')
 })
+
+test('a group that has started at the end gets what is written between two commands', async () => {
+  await broker.produce('resumed', 'before')
+  const line = `consume resumed --until-end -b ${broker.bootstrapServers}`
+  const members = ['-g resumed', `-g resumed-848 --command-config ${clientFile}`]
+  const printed = () =>
+    Promise.all(members.map(async (member) => (await samsa(`${line} ${member}`)).out))
+  assert.deepEqual(await printed(), ['', ''])
+  await broker.produce('resumed', 'between')
+  assert.deepEqual(await printed(), ['between\n', 'between\n'])
+})

@@ -5,7 +5,13 @@ import {
   RebalanceInProgressError,
   partitionKey,
 } from '@samsa/client'
-import type { Admin, Consumer, ConsumerRecord, TopicPartitionOffset } from '@samsa/client'
+import type {
+  Admin,
+  Consumer,
+  ConsumerRecord,
+  TopicPartition,
+  TopicPartitionOffset,
+} from '@samsa/client'
 import { staysIdle } from '@samsa/service-kit/cluster'
 import { clientWarnings, codeAfter, CommandError, Progress } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
@@ -48,7 +54,11 @@ export async function consumeInGroup(
     : undefined
   const member = { isSettled: false }
   consumer.subscribe([topic], {
-    assigned: () => void (member.isSettled = true),
+    async assigned(places) {
+      member.isSettled = true
+      const starts = start === 'earliest' ? [] : await uncommittedStarts(consumer, places)
+      if (starts.length > 0) await commit(terminal, consumer, starts, options)
+    },
     revoked: () => void (member.isSettled = false),
   })
   const progress = new Progress(terminal, 'consumed', options.quiet || terminal.isTty?.stdout)
@@ -80,6 +90,23 @@ export async function consumeInGroup(
   if (rejection !== undefined && !terminal.interrupted.aborted) throw rejection
   if (!options.quiet) progress.finish()
   return codeAfter(terminal.interrupted)
+}
+
+/**
+ * The positions in the partitions where the group has no offset. Unless they are committed, the next
+ * command starts at a later end, and skips the records in between.
+ */
+async function uncommittedStarts(
+  consumer: Consumer,
+  places: readonly TopicPartition[],
+): Promise<TopicPartitionOffset[]> {
+  if (places.length === 0) return []
+  const committed = await consumer.committed(places)
+  const starts: TopicPartitionOffset[] = []
+  for (const { topic, partition } of places)
+    if (!committed.has(partitionKey(topic, partition)))
+      starts.push({ topic, partition, offset: await consumer.position({ topic, partition }) })
+  return starts
 }
 
 async function errorOfTopic(admin: Admin, topic: string): Promise<unknown> {

@@ -152,7 +152,10 @@ async function printFrom(
   const { clock } = cluster.world
   const { topic = '', offset } = starts[0] ?? {}
   const reader = new PartitionReader(cluster, { readCommitted })
-  await reader.assign(starts)
+  // A fetch beyond the end of one partition would fail the others too.
+  const isPastEnd = (start: PartitionPosition): boolean =>
+    typeof start.offset === 'number' && start.offset > (ends?.get(start.partition) ?? Infinity)
+  await reader.assign(starts.filter((start) => !isPastEnd(start)))
   if (offset === 'latest' && from === undefined && !quiet)
     terminal.err(
       `Only new records of ${topic} are printed. --from-beginning also prints the existing ones.\n`,

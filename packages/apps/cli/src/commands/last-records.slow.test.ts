@@ -104,3 +104,11 @@ test('tombstones and empty values stay apart through consume and produce', async
     /Offset 0 of users-0 has the text/,
   )
 })
+
+test('--from with --until-end passes over a partition that ends before that offset', async () => {
+  ;(await kafka.admin().createTopics([{ name: 'uneven', partitions: 2 }])).all()
+  // They need more than one fetch.
+  const lines = `${'x'.repeat(700_000)}\n`.repeat(4)
+  await run('produce uneven --partition 0', `skipped\n${lines}`)
+  assert.equal((await run('consume uneven --from 1 --until-end')).length, lines.length)
+})

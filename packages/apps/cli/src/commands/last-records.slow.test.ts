@@ -112,3 +112,7 @@ test('--from with --until-end passes over a partition that ends before that offs
   await run('produce uneven --partition 0', `skipped\n${lines}`)
   assert.equal((await run('consume uneven --from 1 --until-end')).length, lines.length)
 })
+
+test('--key-format without keys is rejected', async () => {
+  await assert.rejects(run('produce users --key-format hex', 'a\n'), /needs --key-separator/)
+})

@@ -50,6 +50,8 @@ export async function produce(
   const hasKeys = tombstones || options.keySeparator !== undefined
   if (options.keyMessage !== undefined && !hasKeys)
     throw new CommandError('--key-message needs --key-separator')
+  if (options.keyFormat !== undefined && options.keyFormat !== 'bytes' && !hasKeys)
+    throw new CommandError('--key-format needs --key-separator')
   const properties = await clientProperties(options)
   // The file may be that of an application, whose serializers and transactions do not apply.
   const maxRequestSize = properties['max.request.size']

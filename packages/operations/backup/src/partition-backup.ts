@@ -289,9 +289,10 @@ class PartitionBackup {
   async #skipTo(startOffset: number): Promise<void> {
     if (startOffset <= this.#offset) return
     const { reports, previous, chunks } = this.#options
-    // The first run begins where the log does.
+    // The first run begins where the log did at its start.
     const isFirst = previous === undefined && chunks.length === 0 && this.#offset === 0
-    if (isFirst || !reports.deleted) return void (this.#offset = startOffset)
+    const isBeginning = isFirst && startOffset <= this.#range.startOffset
+    if (isBeginning || !reports.deleted) return void (this.#offset = startOffset)
     await this.#flush()
     this.#report(
       'deleted',

@@ -327,6 +327,24 @@ test('a restore names the records that the cluster had deleted', async () => {
   assert.match((await it.restore()).warnings.join(), /had deleted before .*: 0:1\./)
 })
 
+test('also the first run names the records that are deleted while it runs', async () => {
+  const it = await newCase('overtaken')
+  await it.write('a', 'b', 'c')
+  let deletion: Promise<unknown> | undefined
+  let isDeleted = false
+  source.faults.fail('Fetch', {
+    topic: it.topic,
+    error: 'NOT_LEADER_OR_FOLLOWER',
+    next: Infinity,
+    when() {
+      deletion ??= it.deleteBefore(2).then(() => (isDeleted = true))
+      return !isDeleted
+    },
+  })
+  assert.match((await it.backUp()).warnings.join(), /offsets 0 to 1 of overtaken-0 were deleted/)
+  assert.deepEqual(await it.values('overtaken'), ['c'])
+})
+
 test('a target that would replace the timestamps gets no record', async () => {
   const it = await newCase('restamped')
   await it.write('a')

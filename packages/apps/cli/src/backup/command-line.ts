@@ -153,5 +153,8 @@ function bound(text: string): number | { atOrAfterMs: number } {
 function pair(text: string, before: [string, string][] = []): [string, string][] {
   const at = text.indexOf('=')
   if (at < 1) throw new InvalidArgumentError('Expected a name, = and a value.')
-  return [...before, [text.slice(0, at), text.slice(at + 1)]]
+  const name = text.slice(0, at)
+  if (before.some(([other]) => other === name))
+    throw new InvalidArgumentError(`${name} is given twice.`)
+  return [...before, [name, text.slice(at + 1)]]
 }

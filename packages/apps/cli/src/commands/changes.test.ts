@@ -18,6 +18,7 @@ test('groups reset refuses what it would have to guess', async () => {
     'shop --to 1798842922522': /write @ and milliseconds/,
     'shop -t orders --to +1': /no offset for orders-1/,
     'shop -t orders:7 --to earliest': /has no partition 7/,
+    'shop -t orders:0:1 --to earliest': /expected topic or topic:0,1/,
     'shop typo --to earliest': /typo has no offsets/,
   }))
     await assert.rejects(run(`groups reset ${line} --execute`), problem)
@@ -28,4 +29,25 @@ test('topics alter changes nothing if the partitions or a config are invalid', a
   await assert.rejects(run('topics alter orders --partitions 4 --topic-config retention.ms=x'))
   await assert.rejects(run('topics alter orders --partitions 1 --topic-config retention.ms=7'))
   assert.match((await run('topics describe orders')).out, /, 2 partitions\n/)
+})
+
+test('an error names the topic or group that is missing', async () => {
+  for (const line of [
+    'topics describe orders nope',
+    'topics delete nope',
+    'topics alter nope --partitions 3',
+    'topics alter nope --topic-config retention.ms=7',
+    'groups delete nope',
+    'groups reset shop -t nope --to earliest',
+  ])
+    await assert.rejects(run(line), /nope/, line)
+})
+
+test('options that contradict each other are refused', async () => {
+  await assert.rejects(
+    run('consume orders --from 1 --from-beginning --until-end'),
+    /cannot be used/,
+  )
+  const restore = 'backup restore --from nowhere --rename a=x --rename a=y'
+  await assert.rejects(run(restore), /a is given twice/)
 })

@@ -145,9 +145,11 @@ export function consume(command: Command, terminal: Terminal, exit: (code: numbe
     .argument('<topic>')
     .option('--partition <number...>', 'read only these partitions', integers, [])
     .option('--from-beginning', 'start at the first record instead of the end', false)
-    .option(
-      '--from <place>',
-      'start at an offset, earliest, latest, a time such as 2026-01-31T12:00:00Z, or @ and milliseconds since 1970',
+    .addOption(
+      new Option(
+        '--from <place>',
+        'start at an offset, earliest, latest, a time such as 2026-01-31T12:00:00Z, or @ and milliseconds since 1970',
+      ).conflicts('fromBeginning'),
     )
     .addOption(
       new Option(

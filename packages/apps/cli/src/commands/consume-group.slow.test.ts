@@ -184,6 +184,8 @@ test('consume takes the isolation level and the start of a group from the client
   for (const options of ['--from-beginning', '--last 5', '-g isolated'])
     assert.equal((await samsa(`${line} ${options}`)).out, 'kept\n', options)
   assert.equal((await samsa(`${line} -g isolated-late --from latest`)).out, '')
+  writeFileSync(file, 'isolation.level=read_commited\n')
+  await assert.rejects(samsa(line), /Invalid isolation.level/)
 })
 
 test('a group that has started at the end gets what is written between two commands', async () => {

@@ -87,8 +87,12 @@ export async function consume(
 ): Promise<number> {
   const format = createFormatter(terminal, topic, flags)
   const properties = await clientProperties(flags)
-  const isIsolated = properties['isolation.level']?.trim().toLowerCase() === 'read_committed'
-  const options = { ...flags, readCommitted: flags.readCommitted || isIsolated }
+  const level = properties['isolation.level']?.trim().toLowerCase() ?? 'read_uncommitted'
+  if (level !== 'read_committed' && level !== 'read_uncommitted')
+    throw new CommandError(
+      `Invalid isolation.level '${level}': use read_committed or read_uncommitted`,
+    )
+  const options = { ...flags, readCommitted: flags.readCommitted || level === 'read_committed' }
   if (options.group !== undefined) {
     const { consumeInGroup } = await import('./consume-group.ts')
     return await consumeInGroup(

@@ -14,6 +14,7 @@ import { CommandError } from '@samsa/terminal'
 import type { Terminal } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
 import { parseTimeMs } from '../options.ts'
+import { named } from './outcomes.ts'
 import { printRows, reporting } from './output.ts'
 import { verbCommand } from './verbs.ts'
 import type { VerbCall } from './verbs.ts'
@@ -254,7 +255,7 @@ async function currentOffsets(
 }
 
 async function remove({ terminal, admin, names, options }: Call): Promise<void> {
-  const outcomes = await admin.deleteGroups(names)
+  const outcomes = named(await admin.deleteGroups(names))
   await reporting(terminal, options.output, async (report) => {
     for (const [group, outcome] of outcomes)
       if (!(outcome instanceof Error)) await report('deleted', 'group', group)
@@ -269,8 +270,8 @@ async function resolvePartitions(
 ): Promise<TopicPartition[]> {
   const places: TopicPartition[] = []
   for (const text of texts) {
-    const [topic = '', listed] = text.split(':')
-    const { partitions } = (await admin.describeTopics([topic])).one(topic)
+    const [topic = '', listed] = text.split(/:(.*)/s)
+    const { partitions } = named(await admin.describeTopics([topic])).one(topic)
     const numbers =
       listed === undefined
         ? partitions.map((partition) => partition.partition)

@@ -38,7 +38,7 @@ test('JSON is written with the latest schema, and each record is printed with it
     decoded,
   )
 
-  const piped = await samsa(`consume trips ${ALL} --from 1 ${withRegistry}`)
+  const piped = await samsa(`consume trips --until-end --from 1 ${withRegistry}`)
   assert.equal(piped.out, '\0\0\0\0\x02\x04\x06\n')
   assert.match(piped.err, /--value-format schema decodes them/)
 

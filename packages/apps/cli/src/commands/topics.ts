@@ -9,6 +9,7 @@ import type {
 import { CommandError, table } from '@samsa/terminal'
 import type { ConnectionOptions } from '../connection.ts'
 import { keyAndValue } from '../options.ts'
+import { named } from './outcomes.ts'
 import { reporting } from './output.ts'
 import { verbCommand } from './verbs.ts'
 import type { VerbCall } from './verbs.ts'
@@ -76,11 +77,12 @@ async function describe({ terminal, admin, names, options }: Call): Promise<void
     readonly configs: Readonly<Record<string, string | null>>
   })[] = []
   for (const name of wanted) {
+    const topic = named(await admin.describeTopics([name])).one(name)
     const configs = (await describeConfigs(admin, name)).filter(
       (config) => config.source === 'DYNAMIC_TOPIC_CONFIG',
     )
     described.push({
-      ...(await admin.describeTopics([name])).one(name),
+      ...topic,
       configs: Object.fromEntries(configs.map((config) => [config.name, config.value])),
     })
   }
@@ -113,7 +115,7 @@ async function alter({ terminal, admin, names, options }: Call): Promise<void> {
       const { partitions: total } = options
       const grow = async (validateOnly: boolean): Promise<unknown> =>
         total === undefined ||
-        (await admin.createPartitions({ [name]: { total } }, { validateOnly })).all()
+        named(await admin.createPartitions({ [name]: { total } }, { validateOnly })).all()
       // Partitions cannot be removed again, so they come last.
       if (changes.length > 0) {
         await grow(true)
@@ -129,7 +131,7 @@ async function remove({ terminal, admin, names, options }: Call): Promise<void> 
   await reporting(terminal, options.output, async (report) => {
     for (const name of names) {
       try {
-        ;(await admin.deleteTopics([name])).all()
+        named(await admin.deleteTopics([name])).all()
         await report('deleted', 'topic', name)
       } catch (error) {
         if (options.ifExists && KafkaClientError.is(error, 'UNKNOWN_TOPIC_OR_PARTITION')) continue

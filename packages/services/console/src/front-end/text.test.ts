@@ -5,6 +5,7 @@ import { test } from 'node:test'
 
 import fc from 'fast-check'
 
+import { isSetOn } from '../../web/text/config-source.ts'
 import { parseConfig } from '../../web/text/connector-config.ts'
 import { Entries } from '../../web/text/entries.ts'
 import { csvLine, messagesAsJsonLines } from '../../web/text/exports.ts'
@@ -175,4 +176,11 @@ test("a connector's configuration keeps its numbers as they are typed, and has n
   assert.deepEqual(parseConfig('{ }'), {})
   assert.throws(() => parseConfig('{"password":null}'), /password is null/)
   for (const text of ['[]', '5', '{"a":']) assert.throws(() => parseConfig(text))
+})
+
+test('a default of all brokers can be removed from the cluster, and not from a broker', () => {
+  const shared = { source: 'DYNAMIC_DEFAULT_BROKER_CONFIG' }
+  assert.ok(isSetOn({ type: 'BROKER', name: '' }, shared))
+  assert.ok(!isSetOn({ type: 'BROKER', name: '1' }, shared))
+  assert.ok(isSetOn({ type: 'BROKER', name: '1' }, { source: 'DYNAMIC_BROKER_CONFIG' }))
 })

@@ -8,6 +8,7 @@ import { Checkbox, Field, TextArea } from '../components/fields.tsx'
 import { Details } from '../components/page.tsx'
 import { Badge, Loaded, Notice } from '../components/status.tsx'
 import { Table } from '../components/table.tsx'
+import { isSetOn } from '../text/config-source.ts'
 import { bytes, duration, words } from '../text/figures.ts'
 
 /** A change of these keys can delete records. */
@@ -88,7 +89,7 @@ function EditConfig({
   config: Config
   obstacle: string | undefined
 }) {
-  const { name, value, documentation, synonyms, isSensitive, source } = config
+  const { name, value, documentation, synonyms, isSensitive } = config
   return (
     <Action
       label="Edit"
@@ -107,9 +108,7 @@ function EditConfig({
         defaultValue={value ?? ''}
         hint={documentation?.replace(/<\/?[a-z][^>]*>/g, '')}
       />
-      {source === `DYNAMIC_${target.type}_CONFIG` && (
-        <Checkbox label="Restore the default" name="restore" />
-      )}
+      {isSetOn(target, config) && <Checkbox label="Restore the default" name="restore" />}
       <Details
         details={Object.fromEntries(
           synonyms.map((synonym) => [

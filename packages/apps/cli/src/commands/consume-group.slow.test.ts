@@ -198,3 +198,20 @@ test('a group that has started at the end gets what is written between two comma
   await broker.produce('resumed', 'between')
   assert.deepEqual(await printed(), ['between\n', 'between\n'])
 })
+
+test('a partition without a leader does not keep a group from reading the others', async () => {
+  await broker.createTopic('half', { partitions: 2 })
+  await broker.produce('half', { partition: 0, value: 'a' })
+  await kafka
+    .admin()
+    .alterConsumerGroupOffsets('half', [{ topic: 'half', partition: 0, offset: 0 }])
+  const error = 'LEADER_NOT_AVAILABLE'
+  broker.faults.fail('ListOffsets', { topic: 'half', partition: 1, error, next: Infinity })
+  const file = join(folder.path, 'half.properties')
+  writeFileSync(file, 'default.api.timeout.ms=4000\nrequest.timeout.ms=4000\n')
+  const { out, err } = await samsa(
+    `consume half -g half --limit 1 -b ${broker.bootstrapServers} --command-config ${file}`,
+  )
+  assert.equal(out, 'a\n')
+  assert.match(err, /start of half-1 is not committed/)
+})

@@ -20,6 +20,8 @@ import { endNotReached, watchDeletion } from './until-end.ts'
 
 const LONG_LINE_BYTES = 64 * 1024
 const POLL_MS = 500
+/** The other partitions are not read meanwhile. */
+const START_WAIT_MS = 3000
 const NEWLINE = Buffer.from('\n')
 
 /**
@@ -56,7 +58,7 @@ export async function consumeInGroup(
   consumer.subscribe([topic], {
     async assigned(places) {
       member.isSettled = true
-      const starts = start === 'earliest' ? [] : await uncommittedStarts(consumer, places)
+      const starts = start === 'earliest' ? [] : await uncommittedStarts(terminal, consumer, places)
       if (starts.length > 0) await commit(terminal, consumer, starts, options)
     },
     revoked: () => void (member.isSettled = false),
@@ -97,15 +99,27 @@ export async function consumeInGroup(
  * command starts at a later end, and skips the records in between.
  */
 async function uncommittedStarts(
+  terminal: Terminal,
   consumer: Consumer,
   places: readonly TopicPartition[],
 ): Promise<TopicPartitionOffset[]> {
   if (places.length === 0) return []
   const committed = await consumer.committed(places)
   const starts: TopicPartitionOffset[] = []
-  for (const { topic, partition } of places)
-    if (!committed.has(partitionKey(topic, partition)))
-      starts.push({ topic, partition, offset: await consumer.position({ topic, partition }) })
+  const addStart = async ({ topic, partition }: TopicPartition): Promise<void> => {
+    const key = partitionKey(topic, partition)
+    if (committed.has(key)) return
+    try {
+      const offset = await consumer.position({ topic, partition }, { timeoutMs: START_WAIT_MS })
+      starts.push({ topic, partition, offset })
+    } catch (error) {
+      if (!(error instanceof KafkaTimeoutError)) throw error
+      terminal.err(
+        `WARN The start of ${key} is not committed, so the next command may skip records. ${error.message}\n`,
+      )
+    }
+  }
+  await Promise.all(places.map(addStart))
   return starts
 }
 

@@ -1,7 +1,7 @@
 // The changes of a schema that Iceberg allows without rewriting files: more fields, wider
 // numbers, and optional fields in place of required ones.
-import { DataError, fieldOf } from '@samsa/connect'
-import type { Schema } from '@samsa/connect'
+import { asMap, DataError, fieldOf, isList } from '@samsa/connect'
+import type { Schema, Value } from '@samsa/connect'
 import { childrenOf, decimalOf } from '@samsa/iceberg'
 import type { Field, Type } from '@samsa/iceberg'
 
@@ -76,12 +76,35 @@ export function checkCases(type: Type | undefined, wanted: Type): void {
   const columns = new Map(childrenOf(type).map((column) => [column.name.toLowerCase(), column]))
   const names = new Map<string, string>()
   for (const { name, type: child } of childrenOf(wanted)) {
-    const other = names.get(name.toLowerCase())
-    if (other !== undefined && !hasEntries)
-      throw new DataError(`The fields ${other} and ${name} have the same column`)
-    names.set(name.toLowerCase(), name)
+    if (!hasEntries) claimColumn(names, name)
     checkCases(hasEntries ? type.value : columns.get(name.toLowerCase())?.type, child)
   }
+}
+
+/** The same without a schema, where each item of a list can have its own spelling. */
+export function checkValueCases(type: Type | undefined, value: Value): void {
+  if (typeof type !== 'object') return
+  if (type.type === 'list') {
+    if (isList(value)) for (const item of value) checkValueCases(type.element, item)
+    return
+  }
+  const columns = new Map(childrenOf(type).map((column) => [column.name.toLowerCase(), column]))
+  const names = new Map<string, string>()
+  for (const [key, member] of asMap(value) ?? []) {
+    if (member === null) continue
+    if (type.type === 'map') checkValueCases(type.value, member)
+    else checkValueCases(columns.get(claimColumn(names, String(key)))?.type, member)
+  }
+}
+
+/** Returns the name in lower case, by which `names` has those of the fields before it. */
+function claimColumn(names: Map<string, string>, name: string): string {
+  const column = name.toLowerCase()
+  const other = names.get(column)
+  if (other !== undefined)
+    throw new DataError(`The fields ${other} and ${name} have the same column`)
+  names.set(column, name)
+  return column
 }
 
 /**

@@ -8,6 +8,7 @@ import { buildStruct, wantedType } from './column-types.ts'
 import {
   checkCases,
   checkColumns,
+  checkValueCases,
   inCaseOf,
   widened,
   withIds,
@@ -108,7 +109,8 @@ export class Draft {
         `The field ${clash.name} has the name of one of iceberg.tables.metadata-columns`,
       )
     const ignoresCase = this.#config['iceberg.tables.schema-case-insensitive']
-    if (ignoresCase) checkCases(this.#schema, wanted)
+    if (ignoresCase && valueSchema === null) checkValueCases(this.#schema, value)
+    else if (ignoresCase) checkCases(this.#schema, wanted)
     let schema = widened(
       this.#schema,
       ignoresCase ? inCaseOf(this.#schema, wanted) : wanted,

@@ -429,3 +429,19 @@ test('a record is rejected if a part of it can get no column', async (t) => {
       assert.match(lake.rejected.join(), reason)
     })
 })
+
+test('the items of a list without a schema may spell one field differently', async () => {
+  using lake = new Lake()
+  const fields = [{ id: 3, name: 'a', required: false, type: 'long' }]
+  const element = { type: 'struct', fields } as const
+  const type = { type: 'list', 'element-id': 2, 'element-required': false, element } as const
+  await create(lake, { id: 1, name: 'items', required: false, type })
+  const task = lake.task({ more: ANY_CASE })
+  await task.put([
+    recordAt(0, { items: [{ a: 1 }, { A: 2 }] }),
+    recordAt(1, { items: [{ a: 3 }, { a: 4, A: 5 }] }),
+  ])
+  await task.close([PLACE])
+  assert.deepEqual(await lake.rows(), [[[{ a: 1n }, { a: 2n }]]])
+  assert.match(lake.rejected.join(), /fields a and A have the same column/)
+})

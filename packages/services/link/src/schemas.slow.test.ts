@@ -185,3 +185,17 @@ test('the versions of a subject that has become an alias are copied', async () =
   assert.deepEqual(await ours.versions('old', { deleted: true }), [1, 2])
   assert.deepEqual(await ours.versions('old'), [2])
 })
+
+test('a deleted subject costs no search of the registry, unless it is an alias', async (t) => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  await theirs.register('gone', { schema: '"int"' })
+  await theirs.deleteSubject('gone')
+  const { mock } = t.mock.method(SchemaRegistryClient.prototype, 'request')
+  assert.deepEqual(await copy(), [])
+  assert.ok(mock.calls.every(({ arguments: [, path] }) => path !== '/schemas'))
+  const { id } = await theirs.register('old', { schema: '"long"' })
+  await theirs.request('PUT', '/config/old', { body: { alias: 'gone' } })
+  assert.deepEqual(await copy(), [])
+  assert.equal((await ours.schemaById(id)).schema, '"long"')
+})

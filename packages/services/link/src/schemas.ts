@@ -80,13 +80,15 @@ export class SchemaCopier {
     const source = this.#source
     // A version that is registered between the two requests must not look deleted.
     const versions = (await unlessMissing(source.versions(subject, WITH_DELETED))) ?? []
-    const [live = [], latest, compatibility] = await Promise.all([
+    const [live = [], latest, config] = await Promise.all([
       unlessMissing(source.versions(subject)),
       unlessMissing(source.version(subject, 'latest', WITH_DELETED)),
-      unlessAbsent(source.compatibility(subject)).then((own) => own ?? source.compatibility()),
+      unlessAbsent(configInForce(source, subject)),
     ])
-    // The paths of an alias have led to another subject.
-    const own = latest?.subject === subject ? [] : await ownVersions(source, subject)
+    const compatibility = config?.compatibilityLevel ?? (await source.compatibility())
+    // The paths of an alias lead to another subject. A deleted subject has no latest version.
+    const isRedirected = latest === undefined ? Boolean(config?.alias) : latest.subject !== subject
+    const own = isRedirected ? await ownVersions(source, subject) : []
     if (own.length === 0) return { subject, versions, live, latestId: latest?.id, compatibility }
     return {
       subject,
@@ -188,6 +190,14 @@ export class SchemaCopier {
     const request = this.#target.request<{ mode: string }>('GET', modePath(subject))
     return (await unlessAbsent(request))?.mode
   }
+}
+
+function configInForce(
+  registry: SchemaRegistryClient,
+  subject: string,
+): Promise<{ readonly compatibilityLevel?: CompatibilityLevel; readonly alias?: string }> {
+  const query = { defaultToGlobal: true }
+  return registry.request('GET', `/config/${encodeURIComponent(subject)}`, { query })
 }
 
 /** None in a registry that lacks the search. */

@@ -79,6 +79,20 @@ describe('a lookup in an index', { concurrency: true }, () => {
     assert.deepEqual([indexes(sql).length, await scans(sql)], [4, 0])
   })
 
+  test('has the times and the random values that a query has written', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'once' })
+    await sql.run(
+      `${table('once')} INSERT INTO once VALUES ('a', 1);
+       CREATE TABLE stamped AS SELECT k, UUID() id, UNIX_TIMESTAMP() seen FROM once;`,
+      EARLIEST,
+    )
+    const select = "SELECT id, seen FROM stamped WHERE k = 'a';"
+    await becomes(async () => (await sql.rows(select)).length, 1)
+    const written = await sql.rows('SELECT id, seen FROM stamped WHERE ROWOFFSET >= 0;')
+    assert.deepEqual(await sql.rows(select), written)
+    assert.deepEqual(await sql.rows('SELECT id, seen FROM stamped;'), written)
+  })
+
   test('has the windows that are too large for one response of a store', async () => {
     await using sql = await startServer(kafka, { 'service.id': 'hops' })
     await sql.run(`CREATE STREAM pages (k STRING KEY, body STRING) WITH (VALUE_FORMAT='JSON', PARTITIONS=1);

@@ -5,7 +5,7 @@ import type { QueryPlan, Step } from '../plan/plan.ts'
 import { columnId } from '../plan/source-columns.ts'
 import type { Row } from '../types/value.ts'
 import { compileFold } from './fold.ts'
-import { predicate, projection } from './row-functions.ts'
+import { isVolatile, predicate, projection } from './row-functions.ts'
 import type { Evaluation } from './row-functions.ts'
 import { keyRowSerde, shapeOf } from './shape.ts'
 import type { Key } from './shape.ts'
@@ -74,6 +74,8 @@ function derive(
   if (step.kind === 'repartition' && step.keepsWholeRows === true)
     return { origin: step, name: step.name, toRow: (row) => row }
   if (step.kind !== 'filter' && step.kind !== 'project') return undefined
+  // Only the topic has what such a step gave when the row was written.
+  if (isVolatile(step, runtime)) return undefined
   const found = derive(step.input, runtime)
   const passes = step.kind === 'filter' ? predicate(step, runtime) : () => true
   const project = step.kind === 'project' ? projection(step, runtime) : (row: Row) => row

@@ -1,6 +1,7 @@
 import { hasChangeEvents } from '../change-events/event-rows.ts'
 import { evaluateAs } from '../expressions/compile.ts'
 import { FINE_TIME } from '../formats/rounding.ts'
+import { writesNull } from '../formats/row-serde.ts'
 import { isFineTime, isTime } from '../formats/scalars.ts'
 import type { Functions } from '../functions/definition.ts'
 import { SqlError } from '../sql-error.ts'
@@ -57,6 +58,11 @@ export function planInsert(
     })
   }
   const row = (columns: readonly Field[]): Row => columns.map(({ name }) => given.get(name) ?? null)
+  const [keyColumn] = source.keys
+  if (source.kind === 'TABLE' && keyColumn && writesNull(source.keyFormat, row(source.keys))) {
+    const suggestion = 'Give it a value: a table skips a record without a key.'
+    throw new SqlError(`The primary key ${printName(keyColumn.name)} is NULL.`, { at, suggestion })
+  }
   const timestamp = given.get('ROWTIME') ?? null
   const hasRowTime = typeof timestamp === 'number' && timestamp >= 0
   if (timestamp !== null && !hasRowTime) {

@@ -174,6 +174,7 @@ test('wrong statements are rejected with a position and a suggestion', async () 
     ["INSERT INTO orders WITH (QUERY_ID='csas_x') SELECT * FROM orders", /cannot have the id/],
     ['INSERT INTO fixed VALUES (1, 2)', /read-only/],
     ['INSERT INTO counts (n) VALUES (1)', /primary key ITEM has no value/],
+    ['INSERT INTO counts VALUES (NULL, 1)', /primary key ITEM is NULL/],
     ['INSERT INTO orders VALUES (1)', /1 values for 3 columns/],
     ['INSERT INTO orders (itme, n) VALUES (1, 2)', /no column ITME/],
     [`CREATE STREAM s AS ${doubling} SELECT * FROM orders ${')'.repeat(20)}`, /over 10000 parts/],

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { createNodeWorld } from '@samsa/node-runtime'
+import { builtInFunctions } from '../functions/built-in.ts'
 import { LocalEngine } from '../testing/local-engine.ts'
 
 const SOURCES = `
@@ -59,6 +61,20 @@ test('a row of a table that no longer passes is deleted, and one that never did 
     'shops 4 1',
   ])
   assert.deepEqual(rows, ['2 1 8', '3 1'])
+})
+
+test('a row that has passed a condition on the clock is deleted when that no longer holds', async () => {
+  let nowMs = 10
+  const ports = { clock: { nowMs: () => nowMs }, random: createNodeWorld().random }
+  using engine = new LocalEngine({ functions: builtInFunctions(ports) })
+  await engine.execute(`${SOURCES}
+    CREATE TABLE o AS SELECT * FROM shops WHERE owner > UNIX_TIMESTAMP();
+    INSERT INTO shops VALUES (1, 20); INSERT INTO shops VALUES (2, 20);`)
+  nowMs = 30
+  await engine.insert('SHOPS', { key: [1], value: [25] })
+  await engine.insert('SHOPS', { key: [2], value: null })
+  const rows = (await engine.rows('O')).map(({ key, value }) => `${key?.join()}:${value?.join()}`)
+  assert.deepEqual(rows, ['1:20', '2:20', '1:undefined', '2:undefined'])
 })
 
 test('a row leaves the aggregate of its old group', async () => {

@@ -20,7 +20,7 @@ import type { Flow, Stream } from './flow.ts'
 import { gather, notingHomes, readsInPlace } from './grown-sources.ts'
 import { join, needsHistory } from './joins.ts'
 import { writeInOrder } from './ordered-output.ts'
-import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
+import { explosion, isVolatile, predicate, projection, rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { QueryRuntime } from './runtime.ts'
 import { internalSerdes, isWindowed, keyHash, keyRow, otherHash } from './shape.ts'
@@ -66,11 +66,13 @@ class TopologyBuilder {
   readonly laterStores = new Map<string, string>()
   readonly #runtime: QueryRuntime
   readonly #steps: readonly Step[]
+  readonly #hasSink: boolean
   readonly #readsInPlace: readonly ReadStep[]
   /** By topic. A topology reads a topic once, also if a join has it on both sides. */
   readonly #inputs = new Map<string, Stream>()
 
-  constructor({ step }: QueryPlan, runtime: QueryRuntime) {
+  constructor({ step, sink }: QueryPlan, runtime: QueryRuntime) {
+    this.#hasSink = sink !== undefined
     this.#steps = listSteps(step)
     this.#readsInPlace = readsInPlace({ step })
     this.#runtime = runtime
@@ -86,6 +88,12 @@ class TopologyBuilder {
     switch (step.kind) {
       case 'filter': {
         const passes = predicate(step, runtime)
+        // A filter tests the old row again to see whether it needs a tombstone, and would miss one.
+        const mayKeepOldRows = this.#hasSink && isVolatile(step, runtime)
+        if (table && mayKeepOldRows)
+          return {
+            table: widenedTable(table.mapValues((row) => (passes(row) ? row : null), named)),
+          }
         if (table) return { table: table.filter((_key, row) => passes(row), named) }
         const matches = (_key: unknown, row: Row | null): boolean => {
           if (row === null) runtime.report(NULL_VALUE)

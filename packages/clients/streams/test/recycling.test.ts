@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { isDeepStrictEqual } from 'node:util'
 
 import { SimulatedStreams } from '../scenarios/simulated-streams.ts'
 import { StreamsBuilder } from '../src/index.ts'
@@ -27,10 +28,12 @@ test('records that wait in a queue, or that a processor keeps, are not overwritt
       .process(() => ({ process: ({ value, headers }) => void kept.push({ value, headers }) }))
     await using _streams = await cluster.start(builder.build(), {
       bufferedRecordsPerPartition: 1,
-      consumer: { maxPartitionFetchBytes: 90_000 },
+      // A response must be able to hold nothing but records that wait in a queue.
+      consumer: { fetchMaxBytes: 90_000 },
     })
     await cluster.until('all records', () => kept.length === 100)
     for (const [index, record] of kept.entries())
-      assert.deepEqual(record, createRecord(index), `record ${index}`)
+      // A diff of these values would take minutes.
+      assert.ok(isDeepStrictEqual(record, createRecord(index)), `record ${index}`)
   })
 })

@@ -126,6 +126,10 @@ const cases = {
   'ALTER TABLE t ADD PRIMARY KEY IF NOT EXISTS (b); ALTER TABLE t DROP a': 'b date ()',
   'ALTER TABLE t DROP PRIMARY KEY, ADD UNIQUE u (b); ALTER TABLE t ADD UNIQUE IF NOT EXISTS u (a); CREATE UNIQUE INDEX IF NOT EXISTS u ON t (a)':
     'a int!, b date ()',
+  'CREATE OR REPLACE TABLE t (a int NOT NULL, b date, UNIQUE (a, b), UNIQUE (a)); DROP INDEX a ON t':
+    'a int!, b date (a)',
+  'ALTER TABLE t DROP PRIMARY KEY, ADD UNIQUE (a, b); ALTER TABLE t MODIFY a int NOT NULL UNIQUE; DROP INDEX a_2 ON t':
+    'a int!, b date ()',
   'ALTER TABLE t DROP PRIMARY KEY, ADD PRIMARY KEY IF NOT EXISTS (b)': 'a int!, b date ()',
   'CREATE TABLE IF NOT EXISTS t (x int); DROP TEMPORARY TABLE t; ALTER TABLE other DROP x; GRANT ALL ON t TO u':
     'a int!, b date (a)',

@@ -36,6 +36,13 @@ const isNamed =
   (item: { readonly name: string }): boolean =>
     item.name.toLowerCase() === name.toLowerCase()
 
+/** As in the server, the indexes after `a` become `a_2`, `a_3` and so on. */
+function withFreeName(index: UniqueIndex, others: readonly UniqueIndex[]): UniqueIndex {
+  let { name } = index
+  for (let count = 2; others.some(isNamed(name)); count++) name = `${index.name}_${count}`
+  return { ...index, name }
+}
+
 /** The primary key, or else the first unique index without optional columns. */
 export function resolveKey({ columns, indexes }: TableDefinition): string[] {
   const isRequired = (name: string): boolean => columns.find(isNamed(name))?.optional === false
@@ -60,6 +67,8 @@ export class TableEditor {
   /** The columns to which the statement gives values. */
   readonly #filled = new Set<ColumnDefinition>()
   readonly #newIndexes: UniqueIndex[] = []
+  /** The new indexes that the server names after their first column. */
+  readonly #unnamed = new Set<UniqueIndex>()
   #oldIndexes: UniqueIndex[]
   /** The character sets that the statement gives to the table, and to all its columns. */
   #charset: string | undefined
@@ -159,7 +168,9 @@ export class TableEditor {
     // In MariaDB 10.11 an index exists for IF NOT EXISTS even if the same statement drops it.
     if (unlessExists && [...this.#old.indexes, ...this.#newIndexes].some(isNamed(index.name)))
       return
-    if (!columns.includes('')) this.#newIndexes.push(index)
+    if (columns.includes('')) return
+    this.#newIndexes.push(index)
+    if (name === undefined) this.#unnamed.add(index)
   }
 
   dropIndex(name: string): void {
@@ -185,7 +196,9 @@ export class TableEditor {
       ...index,
       columns: index.columns.flatMap(newName),
     }))
-    const indexes = [...renamed, ...this.#newIndexes].filter((index) => index.columns.length > 0)
+    const indexes = renamed.filter((index) => index.columns.length > 0)
+    for (const index of this.#newIndexes)
+      indexes.push(this.#unnamed.has(index) ? withFreeName(index, indexes) : index)
     const primary = indexes.find(isNamed('PRIMARY'))?.columns ?? []
     const charset = this.#charset ?? this.#convertedCharset ?? this.#old.charset
     for (const column of columns) {
@@ -205,11 +218,10 @@ export class TableEditor {
   }
 
   #addKey({ key, column }: ColumnClause): void {
-    if (key)
-      this.#newIndexes.push({
-        name: key === 'primary' ? 'PRIMARY' : column.name,
-        columns: [column.name],
-      })
+    if (!key) return
+    const index = { name: key === 'primary' ? 'PRIMARY' : column.name, columns: [column.name] }
+    this.#newIndexes.push(index)
+    if (key === 'unique') this.#unnamed.add(index)
   }
 
   #addIndex(tokens: Tokens): void {

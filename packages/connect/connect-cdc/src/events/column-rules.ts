@@ -88,8 +88,12 @@ function changed(
 }
 
 function truncation(length: number): Rule {
-  const cut = (value: Value): Value =>
-    typeof value === 'string' || value instanceof Uint8Array ? value.slice(0, length) : value
+  const cut = (value: Value): Value => {
+    if (typeof value !== 'string')
+      return value instanceof Uint8Array ? value.slice(0, length) : value
+    const splitsPair = (value.codePointAt(length - 1) ?? 0) > 0xff_ff
+    return value.slice(0, splitsPair ? length - 1 : length)
+  }
   return (field) =>
     /string|bytes/.test(field.schema.type)
       ? changed(field, { truncateLength: `${length}` }, cut)

@@ -86,3 +86,9 @@ test('no value changes without notice, and no null becomes a default', () => {
   const alike = tableWith('t', { id: int32, 'a b': int32, a_b: int32 })
   assert.throws(() => convert([], { 'field.name.adjustment.mode': 'avro' }, alike), /one name/)
 })
+
+test('a shortened text does not end with half a character', () => {
+  const rule = { 'column.truncate.to.2.chars': '.*pins' }
+  assert.deepEqual(convert(['1', '2', 'a😀b'], rule), [1, 2, 'a'])
+  assert.deepEqual(convert(['1', '2', '😀b'], rule), [1, 2, '😀'])
+})

@@ -28,8 +28,11 @@ function inferSchema(
     return values.every((value) => value === BigInt.asIntN(32, value))
       ? Schema.int32(optional)
       : Schema.int64(optional)
-  if (values.every((value) => typeof value === 'bigint' || typeof value === 'number'))
+  if (values.every((value) => typeof value === 'bigint' || typeof value === 'number')) {
+    if (values.some((value) => typeof value === 'bigint' && BigInt(Number(value)) !== value))
+      throw new DataError(`The numbers of ${name} have no common type that keeps their digits`)
     return Schema.float64(optional)
+  }
   if (values.every(isList)) {
     const items =
       inferSchema(

@@ -91,6 +91,17 @@ test('the outbox router turns inserts into messages and drops the rest', async (
   )
 })
 
+test('an outbox payload stays text if a list would round one of its integers', async () => {
+  const records = buildRecords(
+    undefined,
+    ['1', 'order', '7', '{"n":[9007199254740993,0.5]}'],
+    {},
+    outbox,
+  )
+  const [line] = await transformed(outboxRouter, { 'table.expand.json.payload': 'true' }, records)
+  assert.match(line ?? '', /9007199254740993/)
+})
+
 test('the router for shards marks the keys of events and tombstones with their origin', async () => {
   const merging = {
     'topic.regex': '(.*)people',

@@ -26,6 +26,7 @@ test('a cell is read whole, with its sign, its length and its fraction', () => {
     ['string', 'ee00', '0100 61', 'a'],
     ['varchar', '0800', '04 feff0061', '\ufeffa', { charset: 'utf16' }],
     ['varchar', '0800', '04 0001f600', '😀', { charset: 'utf32' }],
+    ['varchar', '1000', '0b 8141 8c63 41 b0a1 a141 c652', '갂똠A가좥힣', { charset: 'euckr' }],
     ['string', 'f701', '00', '', { labels }],
     ['string', 'f802', '8001', 'h,i', { labels }],
     ['bit', '0001', 'ff', 'ff'],

@@ -4,6 +4,7 @@ import { inflateRawSync, inflateSync } from 'node:zlib'
 import { integerText, uuidText } from '@samsa/stdx'
 import { isUnsigned } from '../ddl/column.ts'
 import type { ColumnDefinition } from '../ddl/column.ts'
+import { decoderFor } from './charsets.ts'
 import { FieldType } from './codes.ts'
 import { Cursor } from './cursor.ts'
 import { jsonText } from './json.ts'
@@ -12,30 +13,14 @@ import { decimalReader, readDate, readDateTime, readTime, readTimestamp } from '
 export type CellReader = (input: Cursor) => string
 type ContentReader = (input: Cursor, length: number) => string
 
-/** The character sets that the Encoding Standard names differently. */
-const encodings: Readonly<Record<string, string>> = {
-  ucs2: 'utf-16be',
-  utf16: 'utf-16be',
-  utf16le: 'utf-16le',
-  latin7: 'iso-8859-13',
-  koi8r: 'koi8-r',
-  koi8u: 'koi8-u',
-  cp932: 'shift_jis',
-  ujis: 'euc-jp',
-  eucjpms: 'euc-jp',
-  euckr: 'euc-kr',
-  tis620: 'tis-620',
-  macroman: 'macintosh',
-}
-
 /** Throws a RangeError for an unknown character set. */
 function textReader(charset = 'utf8'): ContentReader {
   if (charset.startsWith('utf8')) return (input, length) => input.text(length)
   if (charset === 'utf32')
     return (input, length) =>
       Array.from({ length: length / 4 }, () => String.fromCodePoint(input.bigEndian(4))).join('')
-  const decoder = new TextDecoder(encodings[charset] ?? charset, { ignoreBOM: true })
-  return (input, length) => decoder.decode(input.slice(length))
+  const decode = decoderFor(charset)
+  return (input, length) => decode(input.slice(length))
 }
 
 /** A value after its length. The log omits the zero bytes at the end of a value of `fixedBytes`. */

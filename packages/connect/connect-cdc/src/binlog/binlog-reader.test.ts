@@ -9,8 +9,10 @@ import type { LogEvent, RowChange } from '../capture/database.ts'
 import { TableFormats } from '../events/table-format.ts'
 import { BinlogReader } from './binlog-reader.ts'
 import { Definitions } from './ddl/definitions.ts'
+import type { TableDefinition } from './ddl/table-editor.ts'
 import { EventType } from './format/codes.ts'
 import { packetSplitter } from './format/packets.ts'
+import type { Statement } from './history.ts'
 import { binlogSettings } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 
@@ -30,8 +32,9 @@ function loadEvents(server: string): Buffer[] {
 async function read(
   events: Buffer[],
   properties: Properties = {},
-  stored: string[] = [],
+  stored: Statement[] = [],
   hasGtids = false,
+  definitions = new Definitions(false),
 ): Promise<LogEvent[]> {
   const pieces = events.map((bytes) => ({ bytes, isLast: true }))
   const reader = new BinlogReader({
@@ -39,10 +42,9 @@ async function read(
     context: testContext(),
     position: { file: 'binlog.000002', pos: 4 },
     hasGtids,
-    definitions: new Definitions(false),
+    definitions,
     history: {
-      append: (_position, statements) =>
-        Promise.resolve(void stored.push(...statements.map(({ ddl }) => ddl.slice(0, 5)))),
+      append: (_position, statements) => Promise.resolve(void stored.push(...statements)),
     },
     inbox: { take: () => Promise.resolve(pieces), wake: () => {} },
     files: { names: () => assert.fail(), read: () => assert.fail() },
@@ -62,7 +64,7 @@ function formatChange({ table, before, after, source }: RowChange): string {
 
 for (const server of ['mariadb', 'mysql']) {
   test(`${server}: rows have the columns of their time`, async () => {
-    const stored: string[] = []
+    const stored: Statement[] = []
     const events = await read(loadEvents(server), { 'decimal.handling.mode': 'string' }, stored)
     const times =
       '{"a":22464,"b":-3016800250000,"c":253402300799999999,"d":"2038-01-19T03:14:07.500Z"}'
@@ -77,7 +79,10 @@ for (const server of ['mariadb', 'mysql']) {
       `delete ${noted}`,
     ])
     assert.equal(rowsOf(events)[0]?.source.get('snapshot'), 'false')
-    assert.deepEqual(stored, ['CREAT', 'CREAT', 'CREAT', 'ALTER'])
+    assert.deepEqual(
+      stored.map(({ ddl }) => ddl.slice(0, 5)),
+      ['CREAT', 'CREAT', 'CREAT', 'ALTER'],
+    )
     assert.match(
       events.map(({ type }) => type).join(' '),
       /schema unlogged position begin row row row commit truncate position position$/,
@@ -122,6 +127,50 @@ for (const server of ['mariadb', 'mysql']) {
     await assert.rejects(read(events), /checksum/)
   })
 }
+
+/** The event of a statement in a session with this `sql_mode` and these numbers of collations. */
+function statement(sql: Buffer | string, { mode = 0, client = 45, server = 45 } = {}): Buffer {
+  const variables = Buffer.from(
+    '00000000000100000000000000000603737464030200010004000000000000',
+    'hex',
+  )
+  variables.writeUInt32LE(mode, 6)
+  variables.writeUInt16LE(client, 25)
+  variables.writeUInt16LE(server, 29)
+  const head = Buffer.alloc(32)
+    .fill(EventType.query, 4, 5)
+    .fill(2, 27, 28)
+    .fill(variables.length, 30, 31)
+  const event = Buffer.concat([
+    head,
+    variables,
+    Buffer.from('db\0'),
+    Buffer.from(sql),
+    Buffer.alloc(4),
+  ])
+  event.writeUInt32LE(event.length, 9)
+  event.writeUInt32LE(crc32(event.subarray(0, -4)), event.length - 4)
+  return event
+}
+
+/** The columns of db.t after these events, and again from the statements that were stored. */
+async function columnsAfter(...statements: Buffer[]): Promise<TableDefinition['columns']> {
+  const [live, restored] = [new Definitions(false), new Definitions(false)]
+  const stored: Statement[] = []
+  await read([...loadEvents('mysql').slice(0, 1), ...statements], {}, stored, false, live)
+  for (const entry of stored) restored.apply(entry.ddl, entry.databaseName)
+  const table = { namespace: 'db', name: 't' }
+  assert.deepEqual(restored.get(table), live.get(table))
+  return live.get(table).columns
+}
+
+test('a statement is in the character set of its client, unless the server wrote it', async () => {
+  const gbk = Buffer.from("CREATE TABLE t (\u00c3\u00fb enum('\u00c4\u00d0'))", 'latin1')
+  for (const sql of [gbk, "CREATE TABLE t (名 enum('男'))"])
+    assert.partialDeepStrictEqual(await columnsAfter(statement(sql, { client: 28 })), [
+      { name: '名', labels: ['男'] },
+    ])
+})
 
 test('a position gets GTIDs at the start of a file, and then only transactions advance it', async () => {
   const events = await read(loadEvents('mariadb'), {}, [], true)

@@ -1,4 +1,5 @@
 // Text in the character sets of MariaDB and MySQL.
+import mysql from 'mysql2'
 
 /** The character sets that the Encoding Standard names differently. */
 const encodings: Readonly<Record<string, string>> = {
@@ -15,6 +16,16 @@ const encodings: Readonly<Record<string, string>> = {
   tis620: 'tis-620',
   macroman: 'macintosh',
 }
+
+const charsetsByCollation = new Map(
+  Object.entries(mysql.Charsets).map(([name, id]) => [id, name.toLowerCase().split('_')[0]]),
+)
+
+/** MariaDB adds 1024 for NO PAD, and has 256 numbers for each Unicode set from 2048 on. */
+export const charsetOf = (collation: number): string | undefined =>
+  collation < 2048
+    ? charsetsByCollation.get(collation % 1024)
+    : ['utf8mb3', 'utf8mb4', 'ucs2', 'utf16', 'utf32'][(collation - 2048) >> 8]
 
 type Decode = (bytes: Buffer) => string
 

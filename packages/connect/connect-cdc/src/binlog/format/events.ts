@@ -1,6 +1,7 @@
 // The framing of binlog events, and the events other than rows.
 import { isUtf8 } from 'node:buffer'
 import { crc32, inflateSync } from 'node:zlib'
+import { charsetOf, decoderFor } from './charsets.ts'
 import { EventType } from './codes.ts'
 import { Cursor } from './cursor.ts'
 
@@ -95,10 +96,40 @@ export function inflated(body: Cursor): Buffer {
   return inflateSync(body.slice())
 }
 
-/** The status variables begin with flags (code 0, four bytes) and `sql_mode` (code 1). */
-function hasStrictMode(variables: Buffer): boolean {
-  const at = variables[0] === 0 ? 5 : 0
-  return variables[at] !== 1 || (variables.readUInt32LE(at + 1) & STRICT_MODES) !== 0
+interface Session {
+  /** The low bits of `sql_mode`. */
+  mode: number
+  clientCharset?: string | undefined
+}
+
+/**
+ * The status variables begin with these codes: flags (0), `sql_mode` (1), the catalog (6), the steps
+ * of AUTO_INCREMENT (3), and the collations of client, connection and server (4).
+ */
+function readSession(variables: Cursor): Session {
+  const session: Session = { mode: STRICT_MODES }
+  while (variables.remaining > 0) {
+    const code = variables.uint(1)
+    if (code === 0 || code === 3) variables.skip(4)
+    else if (code === 1) session.mode = variables.slice(8).readUInt32LE()
+    else if (code === 6) variables.skip(variables.uint(1))
+    else {
+      if (code === 4) session.clientCharset = charsetOf(variables.uint(2))
+      break
+    }
+  }
+  return session
+}
+
+/** A statement that the server has written is UTF-8, although its event names the client's set. */
+function statementText(bytes: Buffer, charset = 'latin1'): string {
+  if (isUtf8(bytes)) return bytes.toString()
+  try {
+    return decoderFor(charset.startsWith('utf8') ? 'latin1' : charset)(bytes)
+  } catch {
+    // The statement may be about a table that is not captured.
+    return bytes.toString('latin1')
+  }
 }
 
 function readQuery(type: number, body: Cursor): Query {
@@ -106,11 +137,12 @@ function readQuery(type: number, body: Cursor): Query {
   body.skip(4)
   const nameLength = body.uint(1)
   body.skip(2)
-  const isStrict = hasStrictMode(body.slice(body.uint(2)))
+  const { mode, clientCharset } = readSession(new Cursor(body.slice(body.uint(2))))
+  const isStrict = (mode & STRICT_MODES) !== 0
   const database = body.text(nameLength)
   body.skip(1)
   const bytes = type === EventType.compressedQuery ? inflated(body) : body.slice()
-  const sql = bytes.toString(isUtf8(bytes) ? 'utf8' : 'latin1')
+  const sql = statementText(bytes, clientCharset)
   const [, word, phrase] = CONTROL.exec(sql) ?? []
   return { thread, database, sql, isStrict, control: (word ?? phrase) as Query['control'] }
 }

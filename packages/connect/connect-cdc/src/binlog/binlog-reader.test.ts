@@ -158,7 +158,7 @@ async function columnsAfter(...statements: Buffer[]): Promise<TableDefinition['c
   const [live, restored] = [new Definitions(false), new Definitions(false)]
   const stored: Statement[] = []
   await read([...loadEvents('mysql').slice(0, 1), ...statements], {}, stored, false, live)
-  for (const entry of stored) restored.apply(entry.ddl, entry.databaseName)
+  for (const entry of stored) restored.apply(entry.ddl, entry.databaseName, entry)
   const table = { namespace: 'db', name: 't' }
   assert.deepEqual(restored.get(table), live.get(table))
   return live.get(table).columns
@@ -170,6 +170,20 @@ test('a statement is in the character set of its client, unless the server wrote
     assert.partialDeepStrictEqual(await columnsAfter(statement(sql, { client: 28 })), [
       { name: '名', labels: ['男'] },
     ])
+})
+
+test('a new database gets the character_set_server of its session', async () => {
+  for (const [server, charset] of [
+    [8, 'latin1'],
+    [1032, 'latin1'],
+    [2048, 'utf8mb3'],
+  ] as const) {
+    const events = [
+      statement('CREATE DATABASE db', { server }),
+      statement('CREATE TABLE t (a text)'),
+    ]
+    assert.partialDeepStrictEqual(await columnsAfter(...events), [{ charset }])
+  }
 })
 
 test('a position gets GTIDs at the start of a file, and then only transactions advance it', async () => {

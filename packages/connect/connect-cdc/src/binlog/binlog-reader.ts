@@ -309,11 +309,12 @@ export class BinlogReader implements ChangeLog {
     return this.#state === 'transaction' ? undefined : this.#finish()
   }
 
-  #statement({ sql: ddl, database: databaseName, isStrict }: Query): void {
+  #statement(query: Query): void {
+    const { sql: ddl, database: databaseName, serverCharset } = query
     const { config, context, definitions } = this.#options
     const origin = this.#origin
     const where = `${origin.file} at position ${origin.pos}`
-    const effects = definitions.apply(ddl, databaseName, isStrict)
+    const effects = definitions.apply(ddl, databaseName, query)
     for (const effect of effects) {
       const { type, definition } = effect
       const ordinal = this.#state === 'transaction' ? (this.#ordinal += ORDINALS_PER_EVENT) : 0
@@ -347,7 +348,7 @@ export class BinlogReader implements ChangeLog {
     if (effects.every(({ type }) => type === 'DML' || type === 'TRUNCATE')) return
     this.#statements.push([
       { ...this.#position(), ...(this.#gtids && { gtids: origin.gtid }) },
-      { databaseName, ddl },
+      { databaseName, ddl, serverCharset },
     ])
     this.#tableMaps.clear()
   }

@@ -59,4 +59,12 @@ test('the history gives the columns at a position, and ignores statements that a
   await second.append(on(2, 20, '0-2-6'), statements('ALTER TABLE t DROP x'))
   const later = (await load()).definitionsAt(on(3, 10, '0-2-7,0-1-9'), false)
   assert.deepEqual(later.get({ namespace: 'db', name: 't' }).columns, columns)
+
+  const anew = statements(`${BASELINE}latin1`, 'CREATE DATABASE db', 'CREATE TABLE t (a text)')
+  await second.append(
+    at(10),
+    anew.map((one) => ({ ...one, serverCharset: 'gbk' })),
+  )
+  const table = (await load()).definitionsAt(at(10), false).get({ namespace: 'db', name: 't' })
+  assert.partialDeepStrictEqual(table.columns, [{ charset: 'gbk' }])
 })

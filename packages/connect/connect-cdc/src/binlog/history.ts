@@ -4,11 +4,12 @@ import type { PluginContext } from '@samsa/connect'
 import { recordsIn } from '@samsa/service-kit/cluster'
 import type { Position } from '../capture/database.ts'
 import { Definitions } from './ddl/definitions.ts'
+import type { SessionSettings } from './ddl/definitions.ts'
 import { hasReached, placeOf, parsePosition } from './position.ts'
 import { historyTopic } from './settings.ts'
 import type { BinlogConfig } from './settings.ts'
 
-export interface Statement {
+export interface Statement extends Omit<SessionSettings, 'isStrict'> {
   readonly databaseName: string
   readonly ddl: string
 }
@@ -90,7 +91,8 @@ export class SchemaHistory {
   definitionsAt(position: Position, lowerCaseNames: boolean): Definitions {
     const definitions = new Definitions(lowerCaseNames)
     for (const entry of this.#entries)
-      if (hasReached(position, entry.position)) definitions.apply(entry.ddl, entry.databaseName)
+      if (hasReached(position, entry.position))
+        definitions.apply(entry.ddl, entry.databaseName, entry)
     return definitions
   }
 
@@ -124,9 +126,10 @@ export class SchemaHistory {
         position,
         databaseName = '',
         ddl = '',
+        serverCharset,
       }: Partial<Statement> & { source: Position; position: Position } = JSON.parse(text)
       if (source['server'] === this.#config['topic.prefix'])
-        this.#add({ position: parsePosition(position), databaseName, ddl })
+        this.#add({ position: parsePosition(position), databaseName, ddl, serverCharset })
     } catch (cause) {
       throw new ConnectError(
         `The record at offset ${offset} of ${this.topic} is not an entry of a schema history`,

@@ -67,7 +67,9 @@ test('without strict mode, a narrower column changes values too', () => {
   const altered = (clauses: string): string | undefined => {
     const definitions = new Definitions(false)
     definitions.apply('CREATE TABLE t (n int, name varchar(300), note text)', 'db')
-    return definitions.apply(`ALTER TABLE t ${clauses}`, 'db', false)[0]?.alteredColumns?.join()
+    return definitions
+      .apply(`ALTER TABLE t ${clauses}`, 'db', { isStrict: false })[0]
+      ?.alteredColumns?.join()
   }
   for (const [clauses, columns] of Object.entries({
     'MODIFY n bigint, MODIFY name text, MODIFY note longtext': '',

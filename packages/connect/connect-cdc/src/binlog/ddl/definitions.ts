@@ -30,6 +30,14 @@ export interface Effect {
   readonly isImplied?: boolean
 }
 
+/** The settings of a session that decide what its statements do. */
+export interface SessionSettings {
+  /** Whether `sql_mode` rejects values that do not fit. */
+  readonly isStrict?: boolean
+  /** The default for a new database. */
+  readonly serverCharset?: string | undefined
+}
+
 const quoted = ({ namespace, name }: TableName): string =>
   [namespace, name].map((part) => `\`${part.replaceAll('`', '``')}\``).join('.')
 
@@ -76,9 +84,10 @@ export class Definitions {
 
   /**
    * `database` is the default database of the statement. A statement that cannot be understood only
-   * affects its own table. `isStrict` is that of its `sql_mode`.
+   * affects its own table.
    */
-  apply(sql: string, database: string, isStrict = true): Effect[] {
+  apply(sql: string, database: string, session: SessionSettings = {}): Effect[] {
+    const { isStrict = true, serverCharset = this.#serverCharset } = session
     const tokens = Tokens.of(sql)
     this.#database = this.#folded(database)
     if (tokens.take('SET STATEMENT')) tokens.skipPast('FOR')
@@ -99,7 +108,7 @@ export class Definitions {
     const condition = tokens.take('IF NOT EXISTS', 'IF EXISTS')
     const keepsExisting = condition === 'IF NOT EXISTS'
     if (object === 'DATABASE' || object === 'SCHEMA')
-      return this.#changeDatabase(verb, tokens, keepsExisting)
+      return this.#changeDatabase(verb, tokens, keepsExisting, serverCharset)
     if (object.endsWith('INDEX'))
       return [this.#changeIndex(`${verb} ${object}`, tokens, keepsExisting)]
     if (verb === 'DROP')
@@ -268,7 +277,12 @@ export class Definitions {
     })
   }
 
-  #changeDatabase(verb: string, tokens: Tokens, keepsExisting: boolean): Effect[] {
+  #changeDatabase(
+    verb: string,
+    tokens: Tokens,
+    keepsExisting: boolean,
+    serverCharset: string,
+  ): Effect[] {
     const database =
       verb === 'ALTER' && tokens.sees('DEFAULT', 'CHARACTER', 'CHARSET', 'COLLATE')
         ? this.#database
@@ -280,10 +294,10 @@ export class Definitions {
       isImplied: true,
     }))
     if (verb === 'DROP') this.#charsets.delete(database)
-    if (verb === 'CREATE') this.#charsets.set(database, this.#serverCharset)
+    if (verb === 'CREATE') this.#charsets.set(database, serverCharset)
     const charset = charsetAmong(tokens)
     if (charset !== undefined)
-      this.#charsets.set(database, charset === 'default' ? this.#serverCharset : charset)
+      this.#charsets.set(database, charset === 'default' ? serverCharset : charset)
     return [{ type: 'OTHER', database }, ...drops]
   }
 }

@@ -28,6 +28,7 @@ export interface Query {
   readonly sql: string
   /** Whether `sql_mode` rejects values that do not fit, instead of changing them. */
   readonly isStrict: boolean
+  readonly serverCharset?: string | undefined
   /** Undefined for other statements, such as DDL. */
   readonly control:
     | ('BEGIN' | 'COMMIT' | 'ROLLBACK' | 'SAVEPOINT' | 'ROLLBACK TO')
@@ -100,6 +101,7 @@ interface Session {
   /** The low bits of `sql_mode`. */
   mode: number
   clientCharset?: string | undefined
+  serverCharset?: string | undefined
 }
 
 /**
@@ -113,10 +115,10 @@ function readSession(variables: Cursor): Session {
     if (code === 0 || code === 3) variables.skip(4)
     else if (code === 1) session.mode = variables.slice(8).readUInt32LE()
     else if (code === 6) variables.skip(variables.uint(1))
-    else {
-      if (code === 4) session.clientCharset = charsetOf(variables.uint(2))
-      break
-    }
+    else if (code === 4) {
+      const [client, , server] = [variables.uint(2), variables.uint(2), variables.uint(2)]
+      return { ...session, clientCharset: charsetOf(client), serverCharset: charsetOf(server) }
+    } else break
   }
   return session
 }
@@ -137,12 +139,19 @@ function readQuery(type: number, body: Cursor): Query {
   body.skip(4)
   const nameLength = body.uint(1)
   body.skip(2)
-  const { mode, clientCharset } = readSession(new Cursor(body.slice(body.uint(2))))
+  const { mode, clientCharset, serverCharset } = readSession(new Cursor(body.slice(body.uint(2))))
   const isStrict = (mode & STRICT_MODES) !== 0
   const database = body.text(nameLength)
   body.skip(1)
   const bytes = type === EventType.compressedQuery ? inflated(body) : body.slice()
   const sql = statementText(bytes, clientCharset)
   const [, word, phrase] = CONTROL.exec(sql) ?? []
-  return { thread, database, sql, isStrict, control: (word ?? phrase) as Query['control'] }
+  return {
+    thread,
+    database,
+    sql,
+    isStrict,
+    serverCharset,
+    control: (word ?? phrase) as Query['control'],
+  }
 }

@@ -186,6 +186,17 @@ test('a new database gets the character_set_server of its session', async () => 
   }
 })
 
+test('NO_BACKSLASH_ESCAPES applies to a statement, unless the server wrote it', async () => {
+  for (const sql of [
+    "CREATE TABLE t (a enum('x\\n', 'C:\\'), b int COMMENT 'b')",
+    "CREATE TABLE `t` (\n  `a` enum('x\\\\n','C:\\\\'),\n  `b` int\n)",
+  ])
+    assert.partialDeepStrictEqual(await columnsAfter(statement(sql, { mode: 1 << 20 })), [
+      { labels: ['x\\n', 'C:\\'] },
+      { name: 'b' },
+    ])
+})
+
 test('a position gets GTIDs at the start of a file, and then only transactions advance it', async () => {
   const events = await read(loadEvents('mariadb'), {}, [], true)
   const [announced, finished] = events

@@ -310,7 +310,7 @@ export class BinlogReader implements ChangeLog {
   }
 
   #statement(query: Query): void {
-    const { sql: ddl, database: databaseName, serverCharset } = query
+    const { sql: ddl, database: databaseName, serverCharset, hasPlainBackslashes } = query
     const { config, context, definitions } = this.#options
     const origin = this.#origin
     const where = `${origin.file} at position ${origin.pos}`
@@ -348,7 +348,7 @@ export class BinlogReader implements ChangeLog {
     if (effects.every(({ type }) => type === 'DML' || type === 'TRUNCATE')) return
     this.#statements.push([
       { ...this.#position(), ...(this.#gtids && { gtids: origin.gtid }) },
-      { databaseName, ddl, serverCharset },
+      { databaseName, ddl, serverCharset, hasPlainBackslashes },
     ])
     this.#tableMaps.clear()
   }

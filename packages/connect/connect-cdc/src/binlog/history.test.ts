@@ -60,11 +60,15 @@ test('the history gives the columns at a position, and ignores statements that a
   const later = (await load()).definitionsAt(on(3, 10, '0-2-7,0-1-9'), false)
   assert.deepEqual(later.get({ namespace: 'db', name: 't' }).columns, columns)
 
-  const anew = statements(`${BASELINE}latin1`, 'CREATE DATABASE db', 'CREATE TABLE t (a text)')
+  const anew = statements(
+    `${BASELINE}latin1`,
+    'CREATE DATABASE db',
+    "CREATE TABLE t (a text DEFAULT '\\n')",
+  )
   await second.append(
     at(10),
-    anew.map((one) => ({ ...one, serverCharset: 'gbk' })),
+    anew.map((one) => ({ ...one, serverCharset: 'gbk', hasPlainBackslashes: true })),
   )
   const table = (await load()).definitionsAt(at(10), false).get({ namespace: 'db', name: 't' })
-  assert.partialDeepStrictEqual(table.columns, [{ charset: 'gbk' }])
+  assert.partialDeepStrictEqual(table.columns, [{ charset: 'gbk', constant: '\\n' }])
 })

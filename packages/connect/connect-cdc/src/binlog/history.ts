@@ -127,9 +127,16 @@ export class SchemaHistory {
         databaseName = '',
         ddl = '',
         serverCharset,
+        hasPlainBackslashes,
       }: Partial<Statement> & { source: Position; position: Position } = JSON.parse(text)
       if (source['server'] === this.#config['topic.prefix'])
-        this.#add({ position: parsePosition(position), databaseName, ddl, serverCharset })
+        this.#add({
+          position: parsePosition(position),
+          databaseName,
+          ddl,
+          serverCharset,
+          hasPlainBackslashes,
+        })
     } catch (cause) {
       throw new ConnectError(
         `The record at offset ${offset} of ${this.topic} is not an entry of a schema history`,

@@ -36,6 +36,8 @@ export interface SessionSettings {
   readonly isStrict?: boolean
   /** The default for a new database. */
   readonly serverCharset?: string | undefined
+  /** Whether `sql_mode` has NO_BACKSLASH_ESCAPES. */
+  readonly hasPlainBackslashes?: boolean | undefined
 }
 
 const quoted = ({ namespace, name }: TableName): string =>
@@ -88,7 +90,7 @@ export class Definitions {
    */
   apply(sql: string, database: string, session: SessionSettings = {}): Effect[] {
     const { isStrict = true, serverCharset = this.#serverCharset } = session
-    const tokens = Tokens.of(sql)
+    const tokens = Tokens.of(sql, session.hasPlainBackslashes)
     this.#database = this.#folded(database)
     if (tokens.take('SET STATEMENT')) tokens.skipPast('FOR')
     if (tokens.take('SET CHARACTER_SET_SERVER =')) this.#serverCharset = tokens.name()

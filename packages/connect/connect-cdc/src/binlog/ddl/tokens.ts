@@ -41,12 +41,15 @@ export class Tokens {
     this.#tokens = tokens
   }
 
-  static of(sql: string): Tokens {
+  static of(sql: string, hasPlainBackslashes = false): Tokens {
+    // Doubled, a backslash stands for itself in a string. A name has no escapes.
+    const text = hasPlainBackslashes ? sql.replaceAll('\\', '\\\\') : sql
     const all: Token[] = []
     const open: Token[][] = []
-    for (const [, name, string, word, symbol] of sql.matchAll(TOKEN)) {
+    for (const [, name, string, word, symbol] of text.matchAll(TOKEN)) {
       const list = open.at(-1) ?? all
-      if (name !== undefined) list.push({ kind: 'name', text: name.replaceAll('``', '`') })
+      const plain = hasPlainBackslashes ? name?.replaceAll('\\\\', '\\') : name
+      if (plain !== undefined) list.push({ kind: 'name', text: plain.replaceAll('``', '`') })
       else if (string !== undefined) list.push({ kind: 'string', text: unquoted(string) })
       else if (word !== undefined) list.push({ kind: 'word', text: word })
       else if (symbol === '(') {

@@ -21,6 +21,10 @@ const CONTROL =
 
 /** STRICT_TRANS_TABLES and STRICT_ALL_TABLES. */
 const STRICT_MODES = 0b11 << 21
+const NO_BACKSLASH_ESCAPES = 1 << 20
+
+/** How the server writes a table, as for CREATE TABLE … SELECT. It has escapes in every mode. */
+const GENERATED = /^CREATE [^\n]*[`"] \(\n {2}[`"]/
 
 export interface Query {
   readonly thread: number
@@ -29,6 +33,7 @@ export interface Query {
   /** Whether `sql_mode` rejects values that do not fit, instead of changing them. */
   readonly isStrict: boolean
   readonly serverCharset?: string | undefined
+  readonly hasPlainBackslashes?: boolean
   /** Undefined for other statements, such as DDL. */
   readonly control:
     | ('BEGIN' | 'COMMIT' | 'ROLLBACK' | 'SAVEPOINT' | 'ROLLBACK TO')
@@ -152,6 +157,7 @@ function readQuery(type: number, body: Cursor): Query {
     sql,
     isStrict,
     serverCharset,
+    hasPlainBackslashes: (mode & NO_BACKSLASH_ESCAPES) !== 0 && !GENERATED.test(sql),
     control: (word ?? phrase) as Query['control'],
   }
 }

@@ -11,7 +11,7 @@ const PACKAGE = join(import.meta.dirname, '../..')
 /** An archive has the page beside its bundled code. */
 const PACKED = join(import.meta.dirname, 'web')
 /** The folders from which the page imports code. */
-const SOURCES = ['web', '../../foundation/stdx/src']
+const SOURCES = ['web', 'src/api', '../../foundation/stdx/src']
 const BUILD_TIMEOUT_MS = 120_000
 
 /** The files below an absolute folder, relative to it and sorted. */

@@ -72,6 +72,7 @@ test('a change of a source or of a library needs another build', async () => {
   const files = {
     'services/console/package.json': true,
     'services/console/web/views/a.tsx': true,
+    'services/console/src/api/a.ts': true,
     'foundation/stdx/src/words.ts': true,
     'services/console/src/server.ts': false,
   }

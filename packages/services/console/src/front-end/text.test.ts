@@ -5,7 +5,7 @@ import { test } from 'node:test'
 
 import fc from 'fast-check'
 
-import { isSetOn } from '../../web/text/config-source.ts'
+import { isSetOn } from '../api/config-source.ts'
 import { parseConfig } from '../../web/text/connector-config.ts'
 import { Entries } from '../../web/text/entries.ts'
 import { csvLine, messagesAsJsonLines } from '../../web/text/exports.ts'

@@ -10,6 +10,7 @@ import type { BrokerState } from '@samsa/operations'
 import { compareText, redactConfig, sum } from '@samsa/stdx'
 import * as v from 'valibot'
 import type { Broker, Config, ConfigTarget, QuorumMember } from '../api/api.ts'
+import { isSetOn } from '../api/config-source.ts'
 import { ifAvailable } from '../server/failure.ts'
 import { requireOnCluster, untilVisible, visibleTopics } from './lookups.ts'
 import { fields, int32, name, nothing, optional } from './operation.ts'
@@ -100,7 +101,7 @@ export const brokerOperations: Operations<
       ;(await call.admin.incrementalAlterConfigs([{ ...resource, configs }])).all()
       const isStale = ({ name: key, value, source, isSensitive }: Config): boolean =>
         changes[key] === null
-          ? source === `DYNAMIC_${resource.type}_CONFIG`
+          ? isSetOn(resource, { source })
           : key in changes && !isSensitive && changes[key] !== value
       await untilVisible(call, async () => !(await fetchConfigs(call, resource)).some(isStale))
     },

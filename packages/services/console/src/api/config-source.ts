@@ -1,4 +1,4 @@
-import type { Config, ConfigTarget } from '../data/api.ts'
+import type { Config, ConfigTarget } from './api.ts'
 
 /** Whether the value is set on the target itself, so that it can be removed there. */
 export function isSetOn({ type, name }: ConfigTarget, { source }: Pick<Config, 'source'>): boolean {

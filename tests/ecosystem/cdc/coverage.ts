@@ -266,6 +266,71 @@ const checks: Checks = {
     await rig.fails(/The partition check\d+.low has left check\d+.parts/)
   },
 
+  async 'a partition that a mask of its table would miss has no event'(rig) {
+    await rig.sql(`${PARTS}; ALTER TABLE parts ADD card text; UPDATE parts SET card = 'a'`)
+    const masking = (tables: string) =>
+      rig.capture({ 'column.mask.with.1.chars': `.*(${tables}).card` })
+    await rig.fails(/parts.card does not apply to check\d+.low.card/, masking('parts'))
+    await masking('parts|low')
+    await rig.expect('low', ['r 1,*'])
+    await rig.sql(`CREATE TABLE mid PARTITION OF parts FOR VALUES FROM (10) TO (20);
+      INSERT INTO parts VALUES (11, 'b')`)
+    await rig.fails(/parts.card does not apply to check\d+.mid.card/)
+    await masking('parts|low|mid')
+    await rig.expect('mid', ['c 11,*'])
+  },
+
+  async 'a mask of a partitioned table is enough if events name that table'(rig) {
+    await rig.sql(`${PARTS}; ALTER TABLE parts ADD card text`)
+    await rig.capture({
+      'column.mask.with.1.chars': '.*parts.card',
+      'publish.via.partition.root': true,
+    })
+    await rig.atLeast('parts', 1)
+    await rig.sql(`INSERT INTO parts VALUES (2, 'b')`)
+    await rig.expect('parts', ['r 1,*', 'c 2,*'])
+  },
+
+  async 'a delete has no wrong key if only the partitioned table has a full identity'(rig) {
+    await rig.sql(`${PARTS}; ALTER TABLE parts ADD code int NOT NULL DEFAULT 7;
+      ALTER TABLE parts REPLICA IDENTITY FULL`)
+    await rig.capture({ 'table.include.list': '.*parts', 'message.key.columns': '.*parts:code' })
+    await rig.atLeast('parts', 1)
+    await rig.sql('DELETE FROM parts')
+    await rig.fails(/replica identity of check\d+.parts lacks a key column/)
+    await rig.expect('parts', ['r 1,7'])
+  },
+
+  async 'the identity that is set for a partitioned table reaches its partitions'(rig) {
+    await rig.sql(`${PARTS}; ALTER TABLE parts ADD code int NOT NULL DEFAULT 7;
+      ALTER TABLE parts REPLICA IDENTITY FULL`)
+    const root = { 'table.include.list': '.*parts' }
+    await rig.capture(root)
+    await rig.atLeast('parts', 1)
+    await rig.warns(/REPLICA IDENTITY FULL of check\d+.parts .* partition check\d+.low/)
+    await rig.capture({ ...root, 'replica.identity.autoset.values': '.*parts:FULL' })
+    await rig.sql('CREATE TABLE mid PARTITION OF parts FOR VALUES FROM (10) TO (20)')
+    const full = `SELECT 1 FROM pg_class WHERE oid IN ('low'::regclass, 'mid'::regclass)
+      AND relreplident = 'f'`
+    await rig.connect.until(async () => (await rig.sql(full)).length === 2)
+    await rig.sql('INSERT INTO parts VALUES (11, 8); UPDATE parts SET code = 9')
+    const updates = (await rig.atLeast('parts', 4)).slice(2)
+    assert.deepEqual(
+      updates.map(({ before }) => before?.['code']),
+      [7, 8],
+    )
+    await rig.hasNoWarning()
+  },
+
+  async 'an index is set as the identity of a table that has another'(rig) {
+    await rig.sql(`CREATE TABLE users (id int NOT NULL UNIQUE, mail int NOT NULL UNIQUE);
+      ALTER TABLE users REPLICA IDENTITY USING INDEX users_id_key`)
+    await rig.capture({ 'replica.identity.autoset.values': '.*users:INDEX users_mail_key' })
+    const chosen = `SELECT indisreplident FROM pg_index WHERE indexrelid = 'users_mail_key'::regclass
+      AND indisreplident`
+    await rig.connect.until(async () => (await rig.sql(chosen)).length === 1)
+  },
+
   async 'a publication that reports a captured table under other names is an error'(rig) {
     await rig.sql(`${PARTS}; CREATE PUBLICATION ${rig.name} FOR TABLE parts`)
     const only = (table: string) => rig.capture({ 'table.include.list': `.*${table}` })

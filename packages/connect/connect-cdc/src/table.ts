@@ -58,6 +58,8 @@ export interface Table extends TableName {
   readonly key: readonly string[]
   /** Whether the key of its records only has to be unique at the end of a statement or later. */
   readonly hasDeferrableKey?: boolean
+  /** The ids of the tables of which it is a partition. */
+  readonly roots?: readonly string[]
 }
 
 export const idOf = ({ namespace, name }: TableName): string => `${namespace}.${name}`

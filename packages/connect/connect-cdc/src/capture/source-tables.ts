@@ -1,9 +1,10 @@
 // What `samsa connect verify` needs to know of a connector.
 import { parseSettings } from '@samsa/connect'
 import type { Properties, QualifiedName, Settings, SourceTables } from '@samsa/connect'
+import { alteredColumns } from '../events/column-rules.ts'
 import { sourcePartition } from '../events/event-writer.ts'
 import { adjusted, topicName } from '../events/table-format.ts'
-import { filterOf, matcherOf } from '../patterns.ts'
+import { filterOf } from '../patterns.ts'
 import { captureSettings } from '../settings.ts'
 import { hasPendingSnapshot, parseProgress } from './progress.ts'
 import { findObstacles } from './repair.ts'
@@ -51,9 +52,7 @@ export function describeTables(properties: Properties, server: Server): SourceTa
   const isCaptured: TableFilter = (table) =>
     isListed(table) && (server.scheme === 'postgresql' || !isShadow(table))
   const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
-  const masks = Object.entries(properties)
-    .filter(([key]) => /^column\.(mask|truncate)\./.test(key))
-    .map(([, list]) => matcherOf(list))
+  const isAltered = alteredColumns(properties)
   const split = ([first = '', name = '']: QualifiedName) => ({ namespace: first, name })
   return {
     url: jdbcUrl(properties, server),
@@ -75,7 +74,7 @@ export function describeTables(properties: Properties, server: Server): SourceTa
     },
     fieldOf(table, column) {
       const id = [...table, column].join('.')
-      return isIncluded(id) && !masks.some((isMasked) => isMasked(id))
+      return isIncluded(id) && !isAltered(id)
         ? adjusted(column, config['field.name.adjustment.mode'])
         : undefined
     },

@@ -163,6 +163,15 @@ const withSqlType: Rule = (field, { name, sqlType }) => {
   )
 }
 
+const rulesOf = (properties: Properties): [key: string, list: string][] =>
+  Object.entries(properties).filter(([key]) => /^column\.(mask|truncate)\./.test(key))
+
+/** Matches the columns that are masked or truncated. */
+export function alteredColumns(properties: Properties): NameFilter {
+  const matchers = rulesOf(properties).map(([, list]) => matcherOf(list))
+  return (id) => matchers.some((matches) => matches(id))
+}
+
 /**
  * Returns a function that applies all rules for a column. Throws a ConfigException for an invalid
  * rule.
@@ -171,13 +180,11 @@ export function columnRules(
   context: CaptureContext,
 ): (tableId: string, column: Column, field: FieldFormat) => FieldFormat {
   const { properties } = context
-  const rules = Object.entries(properties)
-    .filter(([key]) => /^column\.(mask|truncate)\./.test(key))
-    .map(([key, list]): [NameFilter, Rule, isMask: boolean] => [
-      matcherOf(list),
-      parseRule(key),
-      key.startsWith('column.mask.'),
-    ])
+  const rules = rulesOf(properties).map(([key, list]): [NameFilter, Rule, isMask: boolean] => [
+    matcherOf(list),
+    parseRule(key),
+    key.startsWith('column.mask.'),
+  ])
   const byName = matcherOf(properties['column.propagate.source.type'] ?? '')
   const byType = matcherOf(properties['datatype.propagate.source.type'] ?? '')
   return (tableId, column, plain) => {

@@ -1,13 +1,13 @@
-import { ConfigException, Schema, Struct } from '@samsa/connect'
+import { ConfigException, ConnectError, Schema, Struct } from '@samsa/connect'
 import type { StructSchema } from '@samsa/connect'
 import type { CaptureContext } from '../capture/database.ts'
 import { reportOmission } from '../capture/omissions.ts'
 import { filterOf, compilePattern, matcherOf, patternsOf } from '../patterns.ts'
 import type { CaptureConfig, CommonConfig } from '../settings.ts'
-import { idOf, indexesOf } from '../table.ts'
+import { columnsAt, idOf, indexesOf } from '../table.ts'
 import type { Row, Table, TableName } from '../table.ts'
 import { textType } from '../types/scalars.ts'
-import { columnRules, plainField } from './column-rules.ts'
+import { alteredColumns, columnRules, plainField } from './column-rules.ts'
 import type { FieldFormat } from './column-rules.ts'
 import { optionalInt64 } from './source.ts'
 import { transactionBlockSchema } from './transactions.ts'
@@ -107,6 +107,7 @@ export class TableFormats {
     const valueIndexes = table.columns.flatMap(({ name, type }, index) =>
       type && isIncluded(`${id}.${name}`) ? [index] : [],
     )
+    this.#checkRulesOfRoots(table, valueIndexes)
     const unmapped = table.columns.flatMap(({ name, type, sqlType }) =>
       !type && isIncluded(`${id}.${name}`) ? [`${name} ${sqlType.name}`] : [],
     )
@@ -147,6 +148,23 @@ export class TableFormats {
         ),
       keyOf: keyIndexes.length > 0 ? key.read : () => null,
       valueOf: value.read,
+    }
+  }
+
+  /** Rules match the names in events, so one for a partitioned table can miss a partition. */
+  #checkRulesOfRoots(table: Table, sent: readonly number[]): void {
+    const isAltered = alteredColumns(this.#context.properties)
+    const isExcluded = matcherOf(this.#config['column.exclude.list'])
+    for (const { name } of columnsAt(table, sent)) {
+      const id = `${idOf(table)}.${name}`
+      const hidden = table.roots
+        ?.map((root) => `${root}.${name}`)
+        .find((one) => isAltered(one) || isExcluded(one))
+      if (hidden !== undefined && !isAltered(id))
+        throw new ConnectError(
+          `The rule that hides ${hidden} does not apply to ${id}, because a partition has events ` +
+            'under its own name. Let the rule match the partitions too.',
+        )
     }
   }
 

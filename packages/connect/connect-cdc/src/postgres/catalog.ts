@@ -79,6 +79,17 @@ interface Access {
   readonly hidesRows: boolean
 }
 
+const ROOTS = `SELECT nspname || '.' || relname AS id FROM pg_partition_ancestors($1::oid)
+  JOIN pg_class c ON c.oid = relid JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid <> $1`
+
+/** A partition without a replica identity has no old rows, since it rejects updates and deletes. */
+const NOT_IN_OLD_ROWS = `WITH RECURSIVE tree (oid) AS (SELECT inhrelid FROM pg_inherits WHERE inhparent = $1
+    UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = oid)
+  SELECT DISTINCT attname AS name FROM tree JOIN pg_class c USING (oid)
+    JOIN pg_index ON indrelid = c.oid AND (indisreplident OR indisprimary AND relreplident = 'd')
+    JOIN pg_attribute ON attrelid = c.oid AND attnum > 0 AND attnum <> ALL (indkey[:indnkeyatts - 1])
+  WHERE relispartition AND relkind = 'r'`
+
 const KEYS = uniqueIndexes('$1')
 
 interface UniqueIndex {
@@ -216,6 +227,21 @@ export class Catalog implements TableReader {
     }
   }
 
+  /**
+   * The log announces the replica identity of a partitioned table, but its old rows only have that
+   * of their partition. Returns the relation with the identity that all its old rows have.
+   */
+  async withIdentityOfPartitions(relation: Relation): Promise<Relation> {
+    const rows = await this.#connection.query<{ name: string }>(NOT_IN_OLD_ROWS, relation.oid)
+    const isAbsent = ({ name, inIdentity }: Relation['columns'][number]): boolean =>
+      inIdentity && rows.some((row) => row.name === name)
+    if (!relation.columns.some(isAbsent)) return relation
+    const columns = relation.columns.map((column) =>
+      isAbsent(column) ? { ...column, inIdentity: false } : column,
+    )
+    return { ...relation, identity: 'i', columns }
+  }
+
   /** Sets the generated columns that can be computed. */
   async compute({ formulas }: LoggedTable, rows: readonly Row[number][][]): Promise<void> {
     for (const formula of formulas) await compute(this.#connection, formula, rows)
@@ -329,7 +355,7 @@ export class Catalog implements TableReader {
   }
 
   async #table(
-    table: TableName,
+    table: TableName & { readonly oid: number },
     attributes: readonly Attribute[],
     key: readonly string[],
   ): Promise<Table> {
@@ -348,7 +374,10 @@ export class Catalog implements TableReader {
         sqlType: { name: typeName.toUpperCase(), ...decodeSize(sqlType) },
       })
     }
-    return { namespace: table.namespace, name: table.name, columns, key }
+    const roots = (await this.#connection.query<{ id: string }>(ROOTS, table.oid)).map(
+      ({ id }) => id,
+    )
+    return { namespace: table.namespace, name: table.name, columns, key, roots }
   }
 
   /** A type that was dropped after the change is read as text. */

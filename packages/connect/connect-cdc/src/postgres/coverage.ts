@@ -16,16 +16,12 @@ import {
   readPublication,
   tableList,
   unpublished,
-  warnOfRootRules,
 } from './publication.ts'
 import type { Publication } from './publication.ts'
 import type { PostgresConfig } from './settings.ts'
 
 const PARTITION = `SELECT pg_relation_size($1::oid) > 0 AS "hasRows",
   pg_get_partition_constraintdef($1::oid) AS bounds`
-
-const COLUMNS = `SELECT attname::text AS name FROM pg_attribute
-  WHERE attrelid = $1 AND attnum > 0 AND NOT attisdropped`
 
 interface Partition {
   readonly hasRows: boolean
@@ -94,9 +90,6 @@ export class Coverage {
     let tables = await listTables(connection, config)
     const joining = this.#joining(publication, tables)
     checkPublication(config, this.#context, publication, tables, joining)
-    await warnOfRootRules(config, this.#context, tables, async ({ oid }) =>
-      (await connection.query<{ name: string }>(COLUMNS, oid)).map(({ name }) => name),
-    )
     if (known !== undefined) tables = await this.#alter('ADD', joining, tables)
     const before = known === undefined ? undefined : decodeInventory(known)
     const state = await readCatalogState(connection, config, publication.version, tables, before)

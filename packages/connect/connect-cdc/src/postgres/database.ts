@@ -16,7 +16,6 @@ import type { Host } from '../capture/hosts.ts'
 import { quotedTable } from '../capture/sql.ts'
 import { toInstant } from '../events/source.ts'
 import type { Row, Table } from '../table.ts'
-import { idOf } from '../table.ts'
 import { Catalog } from './catalog.ts'
 import { Connection, dialect, MissingPublication, retryIfOvertaken } from './connection.ts'
 import { diverged, findObstacle, judge, needsProof } from './continuity.ts'
@@ -24,11 +23,10 @@ import type { ServerState } from './continuity.ts'
 import { Coverage } from './coverage.ts'
 import { currentTimeline, identifySystem, lastEventOf, positionIn, readHistory } from './history.ts'
 import { listTables } from './listing.ts'
-import type { ListedTable } from './listing.ts'
 import { formatLsn, lsnOf, parseLsn } from './lsn.ts'
 import { createPublication, readPublication } from './publication.ts'
+import { setReplicaIdentities } from './replica-identity.ts'
 import type { PostgresConfig } from './settings.ts'
-import { identityRules } from './settings.ts'
 import { applySlotFailover, findGap, readIdleSlot, readSlot, wantsCopies } from './slot.ts'
 import { buildSource } from './source.ts'
 import type { TypeConfig } from './types.ts'
@@ -340,29 +338,4 @@ async function lockUnchanged(connection: Connection, table: string): Promise<voi
     LEFT JOIN pg_class ON oid = id WHERE relfilenode IS DISTINCT FROM coalesce(pg_relation_filenode(id), 0)`
   if ((await connection.query(sql, table)).length > 0)
     throw new RetriableError(`the table ${table} was rewritten during the snapshot`)
-}
-
-const IDENTITY = `SELECT FROM pg_class t WHERE oid = $1::regclass AND relreplident::text = lower(left($2, 1))
-  AND ($3::text IS NULL OR EXISTS (SELECT FROM pg_index JOIN pg_class i ON i.oid = indexrelid WHERE indrelid = t.oid AND indisreplident AND i.relname = $3))`
-
-/**
- * Applies `replica.identity.autoset.values`. ALTER TABLE blocks all queries of a table, so it only
- * runs for a change.
- */
-async function setReplicaIdentities(
-  connection: Connection,
-  config: PostgresConfig,
-  isChosen: (table: ListedTable) => boolean = () => true,
-): Promise<void> {
-  const rules = identityRules(config['replica.identity.autoset.values'])
-  for (const table of rules.length > 0 ? await listTables(connection, config) : []) {
-    if (!table.isCaptured || !isChosen(table)) continue
-    const rule = rules.find(({ pattern }) => pattern.test(idOf(table)))
-    const name = quotedTable(dialect, table)
-    if (!rule || (await connection.query(IDENTITY, name, rule.identity, rule.index)).length > 0)
-      continue
-    await connection.query(
-      `ALTER TABLE ${name} REPLICA IDENTITY ${rule.index ? `USING INDEX ${dialect.quote(rule.index)}` : rule.identity}`,
-    )
-  }
 }

@@ -13,6 +13,8 @@ interface TableRow extends TableName {
   readonly hasExpressionKey: boolean
   /** False for unlogged and foreign tables, whose changes are not in the WAL. */
   readonly isLogged: boolean
+  /** As `Relation.identity`. A partition does not inherit it. */
+  readonly identity: string
   /** Without a replica identity, a published table rejects updates and deletes. */
   readonly hasIdentity: boolean
   /** Whether the user may add it to a publication. */
@@ -63,6 +65,7 @@ const tablesQuery = (
     pg_has_role(relowner, 'USAGE') AS "isOwned",
     EXISTS (SELECT FROM pg_partitioned_table WHERE partrelid = c.oid AND partexprs IS NOT NULL)
       AS "hasExpressionKey",
+    relreplident::text AS identity,
     relreplident = 'f' OR EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indimmediate
       AND (indisreplident OR indisprimary AND relreplident = 'd')) AS "hasIdentity",
     (SELECT r.oid FROM pg_publication_rel r JOIN pg_publication p ON p.oid = prpubid

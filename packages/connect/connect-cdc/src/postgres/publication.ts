@@ -4,7 +4,6 @@ import type { CaptureContext } from '../capture/database.ts'
 import { reportOmission } from '../capture/omissions.ts'
 import type { Omission } from '../capture/omissions.ts'
 import { quotedTable } from '../capture/sql.ts'
-import { filterOf, matcherOf } from '../patterns.ts'
 import { idOf } from '../table.ts'
 import { dialect } from './connection.ts'
 import type { Connection } from './connection.ts'
@@ -167,39 +166,22 @@ export function checkPublication(
     `The publication ${name} omits ${omitted}. Change its option "publish", or skipped.operations.`,
   )
   warnOfUnappliedSettings(config, context, publication)
+  warnOfPartialIdentity(context, tables)
 }
 
-/** Rules match the names in events, so one for a partitioned table can miss its partitions. */
-export async function warnOfRootRules(
-  config: PostgresConfig,
-  context: CaptureContext,
-  tables: readonly ListedTable[],
-  columnsOf: (root: ListedTable) => Promise<string[]>,
-): Promise<void> {
-  const rules = Object.entries(context.properties)
-    .filter(([key]) => /^column\.(mask|truncate)\./.test(key))
-    .map(([, list]) => list)
-    .concat(config['column.exclude.list'] || [])
-    .map(matcherOf)
-  if (rules.length === 0) return
-  const isIncluded = filterOf(config['column.include.list'], config['column.exclude.list'])
-  const isHidden = (id: string): boolean => rules.some((matches) => matches(id))
-  let warning: string | undefined
-  for (const root of tables) {
-    const leaves = root.isPartitioned ? leavesOf(root).filter(isStreamed) : []
-    if (leaves.length === 0) continue
-    for (const name of await columnsOf(root)) {
-      if (!isHidden(`${idOf(root)}.${name}`)) continue
-      const exposed = leaves
-        .map((leaf) => `${idOf(leaf)}.${name}`)
-        .find((id) => isIncluded(id) && !isHidden(id))
-      if (exposed !== undefined)
-        warning ??=
-          `The rule for ${idOf(root)}.${name} does not hide ${exposed}, because partitions have ` +
-          'events under their own names. Let the rule match them, or set publish.via.partition.root=true.'
-    }
-  }
-  context.warning('rules of partitions', warning)
+function warnOfPartialIdentity(context: CaptureContext, tables: readonly ListedTable[]): void {
+  const [warning] = tables
+    .filter(({ isCaptured, identity }) => isCaptured && identity === 'f')
+    .flatMap((root) =>
+      leavesOf(root)
+        .filter(({ isLogged, identity }) => isLogged && identity !== 'f')
+        .map(
+          (leaf) =>
+            `REPLICA IDENTITY FULL of ${idOf(root)} does not apply to its partition ${idOf(leaf)}, ` +
+            'so old rows lack columns. Set it for each partition, as replica.identity.autoset.values does.',
+        ),
+    )
+  context.warning('identity of partitions', warning)
 }
 
 /** Applies `publish.via.partition.root`, unless others manage the publication. True if it did. */

@@ -92,7 +92,7 @@ export const postgresSettings = {
   'replica.identity.autoset.values': setting.string({
     default: '',
     valid: parsedBy('tables:identity,…', identityRules),
-    doc: 'The replica identities that the task sets at its start, such as `public.order.*:FULL,public.users:INDEX by_mail`.',
+    doc: 'The replica identities that the task sets at its start, such as `public.order.*:FULL,public.users:INDEX by_mail`. Partitions get that of their table, unless it is an index.',
   }),
   'schema.include.list': patterns('The schemas to capture. Empty means all.', 'schema.whitelist'),
   'schema.exclude.list': patterns('The schemas not to capture.', 'schema.blacklist'),

@@ -56,6 +56,7 @@ function openReader(verify = (): Promise<void> => Promise.resolve()) {
   const type = { schema: { parameters: { allowed: 'a,b' } } }
   const catalog = {
     isCaptured: ({ name }: Relation) => name === 'orders',
+    withIdentityOfPartitions: (relation: Relation) => Promise.resolve(relation),
     async describeTable({ namespace, name }: Relation) {
       lookups.push(name)
       return { namespace, name, columns: [{ name: 'id', type }], key: ['id'], unlogged: [] }

@@ -181,11 +181,12 @@ export class WalReader implements ChangeLog {
     )
   }
 
-  async #describe(relation: Relation): Promise<void> {
+  async #describe(announced: Relation): Promise<void> {
     const { catalog, config, context } = this.#options
-    this.#tables.delete(relation.oid)
-    if (!catalog.isCaptured(relation)) return
-    const table = await catalog.describeTable(relation, this.#transaction?.xid ?? 0)
+    this.#tables.delete(announced.oid)
+    if (!catalog.isCaptured(announced)) return
+    const table = await catalog.describeTable(announced, this.#transaction?.xid ?? 0)
+    const relation = await catalog.withIdentityOfPartitions(announced)
     const key = resolveKeyColumns(table, config)
     const isLogged = (name: string): boolean => relation.columns.some((one) => one.name === name)
     const logged = table.columns.filter(({ name }) => isLogged(name))
@@ -205,7 +206,7 @@ export class WalReader implements ChangeLog {
         .map((index) => table.columns[index]?.name ?? '')
         .find((name) => key.includes(name)),
     })
-    const warning = `Deletes and changed keys of ${idOf(table)} cannot be captured, because its replica identity lacks a key column. Set REPLICA IDENTITY FULL.`
+    const warning = `Deletes and changed keys of ${idOf(table)} cannot be captured, because its replica identity lacks a key column. Set REPLICA IDENTITY FULL, also for any partitions.`
     context.warning(`identity of ${idOf(table)}`, lacksKey ? warning : undefined)
   }
 

@@ -73,4 +73,5 @@ export type {
   TypedSubject,
 } from './typescript/topic-module.ts'
 export { compileDisplayDecoder, displayMapper } from './display.ts'
+export { keepBranches } from './edited-json.ts'
 export { valueOfJson } from './json-values.ts'

@@ -7,6 +7,7 @@ import type { DataType } from '@samsa/values/types'
 import { unwrapOptional } from './avro/types.ts'
 import type { AvroType } from './avro/types.ts'
 import { createConversion } from './codec/avro-logical.ts'
+import { UnionBranch } from './codec/avro-union.ts'
 import { written } from './codec/byte-writer.ts'
 import type { Write } from './codec/byte-writer.ts'
 import { findMessage } from './codec/message-indexes.ts'
@@ -42,7 +43,9 @@ function parseTexts(key: object, type: () => DataType, json: unknown): unknown {
   return textParsers.get(key)?.(json) ?? json
 }
 
-function avroValue(type: AvroType, json: unknown, digits?: string): unknown {
+/** A UnionBranch already holds a value. */
+export function avroValue(type: AvroType, json: unknown, digits?: string): unknown {
+  if (json instanceof UnionBranch) return json
   if (type.kind === 'union') {
     const fitting = type.branches.filter((branch) => fits(branch, json))
     const branch =

@@ -4,7 +4,9 @@ import { after, before, describe, test } from 'node:test'
 import { fileURLToPath } from 'node:url'
 import { Cluster } from '@samsa/client'
 import { KafkaApplication } from '@samsa/listeners'
-import { SchemaRegistryClient } from '@samsa/serde'
+import { encodeSchemaId } from '@samsa/protocol'
+import { compileEncoder, unionBranch } from '@samsa/schema'
+import { parseStored, SchemaRegistryClient } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
 import type { Analysis, Search } from '../src/index.ts'
@@ -126,6 +128,76 @@ describe('messages', () => {
     })
     await kafka.produce(topic, { value: Buffer.of(0, 0, 0, 0, id, 14) })
     assert.deepEqual(await page.values(topic, {}), ['14'])
+  })
+
+  test('an edit of an Avro value leaves its unions in their branches', async () => {
+    const topic = await newTopic('unions')
+    const record = (name: string, types: object) => ({
+      type: 'record',
+      name,
+      fields: Object.entries(types).map(([field, type]) => ({ name: field, type })),
+    })
+    const [integer, time] = [['int', 'long'], { type: 'long', logicalType: 'timestamp-millis' }]
+    const schema = record('Order', {
+      note: 'string',
+      count: integer,
+      ratio: ['float', 'double'],
+      state: ['string', { type: 'enum', name: 'State', symbols: ['NEW'] }],
+      data: ['null', { type: 'array', items: ['string', 'bytes'] }],
+      paid: ['string', time],
+      extra: [record('Size', { n: 'int' }), { type: 'map', values: integer }],
+      buyer: [record('Firm', { id: 'int' }), record('Person', { id: integer, born: time })],
+      lines: { type: 'array', items: record('Line', { name: 'string', n: integer }) },
+    })
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    const { id } = await registry.register('unions-value', { schema: JSON.stringify(schema) })
+    const { encode } = compileEncoder(
+      await parseStored(registry, await registry.version('unions-value')),
+    )
+    const [first, second] = [
+      { name: 'first', n: 1 },
+      { name: 'second', n: 1n },
+    ]
+    const order = {
+      note: 'old',
+      count: 5n,
+      ratio: unionBranch('double', 0.5),
+      state: unionBranch('State', 'NEW'),
+      data: ['AQ==', Buffer.of(1)],
+      paid: new Date(7),
+      extra: unionBranch('map', { n: 3n }),
+      buyer: { $type: 'Person', id: 4n, born: new Date(0) },
+      lines: [first, second],
+    }
+    const bytesOf = (changes: object): Buffer =>
+      encode({ ...order, ...changes }, encodeSchemaId(id))
+    await kafka.produce(topic, { value: bytesOf({}) })
+    const source = { topic, partition: 0, offset: 0 }
+    const shown = JSON.parse((await page.call('message', source)).value?.text ?? '')
+    const check = async (edits: object, expected = edits): Promise<void> => {
+      const text = JSON.stringify({ ...shown, ...edits })
+      const value = { format: 'schema', schemaId: id, text } as const
+      const { offset } = await page.call('produceCopy', { ...source, to: topic, value })
+      const copies = await page.values(topic, { valueFormat: 'hex', order: 'oldest' })
+      assert.equal(copies[offset], bytesOf(expected).toString('hex'), text)
+    }
+    await check({ note: 'new' })
+    await check({ count: 6, ratio: 2 }, { count: 6n, ratio: unionBranch('double', 2) })
+    await check(
+      { state: 'other', data: ['x', 'AQ=='] },
+      { state: 'other', data: ['x', Buffer.of(1)] },
+    )
+    await check({ extra: { n: 4 } }, { extra: unionBranch('map', { n: 4n }) })
+    await check({ extra: { $type: 'Size', n: 3 }, buyer: { $type: 'Firm', id: 4 } })
+    await check(
+      { buyer: { ...shown.buyer, born: new Date(1) } },
+      { buyer: { ...order.buyer, born: new Date(1) } },
+    )
+    await check({ lines: shown.lines.slice(1) }, { lines: [second] })
+    await check(
+      { lines: [{ name: 'third', n: 1 }, first] },
+      { lines: [{ name: 'third', n: 1n }, first] },
+    )
   })
 
   test('a key that is not stored as text is searched in all partitions', async () => {

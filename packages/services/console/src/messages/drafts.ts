@@ -10,12 +10,13 @@ import { encode } from './formats.ts'
 import { loadPlugin } from './plugins.ts'
 import type { RawRecord } from './record-run.ts'
 
-/** The bytes of what a person has typed. */
+/** The bytes of what a person has typed. `source` is the record that they have edited. */
 export async function encodeDraft(
   { clients, site }: Call,
   topic: string,
   draft: Draft | null,
   part: 'key' | 'value',
+  source?: RawRecord,
 ): Promise<Buffer | null> {
   if (draft === null) return null
   const codec =
@@ -27,9 +28,9 @@ export async function encodeDraft(
           rejectWith(400, `the serde of ${topic} only decodes`),
       )
     if (draft.format !== 'schema') return encode(draft.format, draft.text)
-    return await (
-      await import('./schema-codec.ts')
-    ).encodeWithSchema(await clients.registry(), draft, topic, part, site.settings.ignoresRules)
+    const { encodeWithSchema } = await import('./schema-codec.ts')
+    const registry = await clients.registry()
+    return await encodeWithSchema(registry, draft, topic, part, site.settings.ignoresRules, source)
   } catch (error) {
     return rejectWith(
       toHttpStatus(error) === 500 ? 400 : toHttpStatus(error),
@@ -51,7 +52,9 @@ export async function applyEdit(
   edit: LetterEdit,
 ): Promise<Pick<RawRecord, 'key' | 'value'> & { headers: RecordHeader[] }> {
   const bytesOf = async (part: 'key' | 'value'): Promise<Buffer | null> =>
-    edit[part] === undefined ? source[part] : await encodeDraft(call, topic, edit[part], part)
+    edit[part] === undefined
+      ? source[part]
+      : await encodeDraft(call, topic, edit[part], part, source)
   const headers = edit.headers?.map(encodeHeader)
   // The id in such a header is that of the old bytes.
   const staleIds: string[] = (['key', 'value'] as const)

@@ -1,9 +1,11 @@
 import { rejectWith } from '@samsa/http'
+import { readFraming } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
-import { compileDecoder, indexedMessageName } from '@samsa/schema'
+import { compileDecoder, indexedMessageName, keepBranches } from '@samsa/schema'
 import type { Decoder } from '@samsa/schema'
 import { jsonWriter, loadReadRules, parseStored, WITHOUT_KEYS } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
+import { unlessThrown } from '@samsa/stdx'
 import { DISPLAY_LIMITS, parseJsonDigits, printJson } from '@samsa/values'
 import type { Draft, SchemaHelp } from '../api/api.ts'
 import { ifAvailable } from '../server/failure.ts'
@@ -11,14 +13,18 @@ import { generateExample } from './examples.ts'
 import { fieldsOfSchema } from './field-types.ts'
 import type { FieldMapper } from './field-types.ts'
 import type { Content } from './formats.ts'
+import type { RawRecord } from './record-run.ts'
 
 type Part = 'key' | 'value'
+type BeforeEdit = Parameters<typeof keepBranches>[2]
 
 export interface SchemaDecoder {
   readonly decoder: Decoder
   fieldsOf(messageName: string | undefined): FieldMapper | undefined
   /** Protobuf's message indexes are at `start`. */
   readDetails(bytes: Buffer, start: number): Content['details']
+  /** Gives the JSON of an edit the union branches of the bytes that it was made from. */
+  keepBranches(edited: unknown, bytes: Buffer, start: number): unknown
 }
 
 /**
@@ -44,17 +50,31 @@ export async function loadDecoder(
   const options = { ignoreRules, rules: WITHOUT_KEYS }
   const site = { registry, subject, topic, isKey: part === 'key', options }
   const rules = await loadReadRules(site, { ...stored, parsed: schema })
-  const decoder = compileDecoder(schema, {
+  const bare = compileDecoder(schema, {
     validate: false,
     bigints: true,
     jsonForms: true,
     maxElements: DISPLAY_LIMITS.elements,
   })
+  const afterRules = (read: Decoder): Decoder => rules?.before(read) ?? read
+  const fieldsOf: SchemaDecoder['fieldsOf'] = (messageName) => {
+    if (!mappers.has(messageName)) mappers.set(messageName, fieldsOfSchema(schema, messageName))
+    return mappers.get(messageName)
+  }
+  const readBeforeEdit: Decoder = (bytes, start) => {
+    const data = bare(bytes, start)
+    const fields = fieldsOf(undefined)
+    const shown = parseJsonDigits(printJson(fields ? fields.display(data) : data))
+    return { payload: bytes.subarray(start), shown }
+  }
   return {
-    decoder: rules?.before(decoder) ?? decoder,
-    fieldsOf(messageName) {
-      if (!mappers.has(messageName)) mappers.set(messageName, fieldsOfSchema(schema, messageName))
-      return mappers.get(messageName)
+    decoder: afterRules(bare),
+    fieldsOf,
+    keepBranches(edited, bytes, start) {
+      if (schema.type !== 'AVRO') return edited
+      // Bytes that cannot be read were not shown as JSON either.
+      const before = unlessThrown(() => afterRules(readBeforeEdit)(bytes, start))
+      return before ? keepBranches(schema, edited, before as BeforeEdit) : edited
     },
     readDetails: (bytes, start) =>
       schema.type === 'PROTOBUF'
@@ -63,12 +83,14 @@ export async function loadDecoder(
   }
 }
 
+/** `source` is the record that the draft is an edit of. */
 export async function encodeWithSchema(
   registry: SchemaRegistryClient,
   { text, schemaId, messageName }: Draft,
   topic: string,
   part: Part,
   ignoreRules: boolean,
+  source?: RawRecord,
 ): Promise<Buffer> {
   if (schemaId === undefined) rejectWith(400, 'The format schema needs a schemaId')
   const stored = {
@@ -77,7 +99,14 @@ export async function encodeWithSchema(
     subject: `${topic}-${part}`,
   }
   const options = { message: messageName, ignoreRules, rules: WITHOUT_KEYS }
-  return (await jsonWriter(registry, stored, options))(parseJsonDigits(text))
+  const write = await jsonWriter(registry, stored, options)
+  const json = parseJsonDigits(text)
+  const bytes = source?.[part] ?? null
+  const framing = source && readFraming(bytes, part, source.headers)
+  if (bytes === null || framing?.id === undefined) return write(json)
+  if (framing.id !== schemaId && framing.id !== stored.guid) return write(json)
+  const decoder = await loadDecoder(registry, schemaId, topic, part, ignoreRules)
+  return write(decoder.keepBranches(json, bytes, framing.start))
 }
 
 /** Writes JSON with the latest version of a subject. Null if the user sees no such subject. */

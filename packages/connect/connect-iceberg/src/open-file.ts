@@ -11,7 +11,7 @@ import {
 import type { Catalog, Column, DataFile, Literal, Table, TableSchema, Type } from '@samsa/iceberg'
 import { javaUuid } from '@samsa/stdx'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
-import { parquetSchemaOf } from './parquet-schema.ts'
+import { isStorable, parquetSchemaOf } from './parquet-schema.ts'
 
 /** Rows are encoded and compressed when they take this much memory. */
 const ROW_GROUP_BYTES = 24 * 2 ** 20
@@ -58,7 +58,7 @@ export class OpenFile {
   readonly #partition: DataFile['partition']
   readonly #output = new ByteWriter()
   readonly #writer: ParquetWriter
-  readonly #columns: { name: string; data: unknown[]; isBoolean: boolean; hasFloats: boolean }[]
+  readonly #columns: { name: string; type: Type; data: unknown[] }[]
   readonly #groupOffsets: bigint[] = []
   #rowBytes = 0
 
@@ -66,12 +66,7 @@ export class OpenFile {
     this.location = location
     this.#schema = schema
     this.#partition = partition
-    this.#columns = schema.fields.map(({ name, type }) => ({
-      name,
-      data: [],
-      isBoolean: type === 'boolean',
-      hasFloats: hasFloats(type),
-    }))
+    this.#columns = schema.fields.map(({ name, type }) => ({ name, type, data: [] }))
     this.#writer = new ParquetWriter({
       writer: this.#output,
       schema: parquetSchemaOf(schema),
@@ -97,8 +92,9 @@ export class OpenFile {
     this.#groupOffsets.push(BigInt(this.#output.offset))
     // Iceberg's vectorized reader in Spark rejects booleans in RLE, which the writer would choose.
     // And the writer's dictionaries take -0 for 0.
-    const columnData = this.#columns.map(({ name, data, ...column }) => {
-      const isPlain = column.isBoolean || (column.hasFloats && hasNegativeZero(data))
+    const columnData = this.#columns.flatMap(({ name, type, data }) => {
+      if (!isStorable(type)) return []
+      const isPlain = type === 'boolean' || (hasFloats(type) && hasNegativeZero(data))
       return { name, data, ...(isPlain && { encoding: 'PLAIN' as const }) }
     })
     void this.#writer.write({ columnData, rowGroupSize: Number.MAX_SAFE_INTEGER })

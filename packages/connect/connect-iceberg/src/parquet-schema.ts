@@ -1,7 +1,7 @@
 // Iceberg's types in Parquet (Iceberg specification, appendix A). Readers find the columns by
 // `field_id`.
 import { childrenOf, decimalOf, fixedBytesOf } from '@samsa/iceberg'
-import type { Field, StructType } from '@samsa/iceberg'
+import type { Field, StructType, Type } from '@samsa/iceberg'
 import type { SchemaElement } from 'hyparquet-writer'
 
 type Leaf = Omit<SchemaElement, 'name'>
@@ -24,15 +24,26 @@ const LEAVES: Readonly<Record<string, Leaf>> = {
   binary: { type: 'BYTE_ARRAY' },
 }
 
+/**
+ * Parquet cannot hold a struct without fields, nor a type that only consists of such structs. The
+ * files lack these columns, so they are read as null.
+ */
+export function isStorable(type: Type): boolean {
+  if (typeof type === 'string') return true
+  const children = childrenOf(type).map((child) => child.type)
+  return type.type === 'struct' ? children.some(isStorable) : children.every(isStorable)
+}
+
 /** Parquet lists the nodes of a schema depth first. */
-export function parquetSchemaOf({ fields }: StructType): SchemaElement[] {
+export function parquetSchemaOf(schema: StructType): SchemaElement[] {
+  const fields = schema.fields.filter(({ type }) => isStorable(type))
   return [{ name: 'table', num_children: fields.length }, ...fields.flatMap(buildElements)]
 }
 
 function buildElements({ id, name, required, type }: Field): SchemaElement[] {
   const node = { name, field_id: id, repetition_type: required ? 'REQUIRED' : 'OPTIONAL' } as const
   if (typeof type === 'string') return [{ ...node, ...toLeaf(type) }]
-  const children = childrenOf(type)
+  const children = childrenOf(type).filter((child) => isStorable(child.type))
   if (type.type === 'struct')
     return [{ ...node, num_children: children.length }, ...children.flatMap(buildElements)]
   const isList = type.type === 'list'

@@ -22,6 +22,7 @@ import { infinitySign, textReader, timeTypeOf, UNIT_NANOS } from '@samsa/values/
 import { namesIn } from './changes.ts'
 import { coerce } from './coercion.ts'
 import { METADATA_COLUMNS } from './metadata-columns.ts'
+import { isStorable } from './parquet-schema.ts'
 import type { IcebergConfig } from './settings.ts'
 
 /**
@@ -136,6 +137,12 @@ export class RowMaker {
         return coerced === undefined ? cell : convert(coerced, null)
       }
     }
+    if (!isStorable(type))
+      return () => {
+        throw new DataError(
+          `The column ${path} can only be null, because Parquet cannot hold a struct without fields. Give the struct a field, or drop the column`,
+        )
+      }
     const children = childrenOf(type).map((child) => ({
       name: child.name,
       convert: this.#converter(

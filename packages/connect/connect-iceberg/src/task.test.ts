@@ -5,7 +5,7 @@ import { test } from 'node:test'
 import { Decimal, fromJsonText, RetriableError, Schema, Struct } from '@samsa/connect'
 import type { SinkRecord, Value } from '@samsa/connect'
 import { ancestry, openCatalog, UnavailableError } from '@samsa/iceberg'
-import type { Catalog, Field } from '@samsa/iceberg'
+import type { Catalog, Field, Type } from '@samsa/iceberg'
 import { present, Prng } from '@samsa/stdx'
 import { Lake, PLACE, recordAt, world } from '../test/lake.ts'
 
@@ -444,4 +444,32 @@ test('the items of a list without a schema may spell one field differently', asy
   await task.close([PLACE])
   assert.deepEqual(await lake.rows(), [[[{ a: 1n }, { a: 2n }]]])
   assert.match(lake.rejected.join(), /fields a and A have the same column/)
+})
+
+test('a struct without fields stays out of the files, and only takes null', async () => {
+  using lake = new Lake()
+  const empty: Type = { type: 'struct', fields: [] }
+  const column = (id: number, name: string, type: Type) => ({ id, name, required: false, type })
+  const fields = [
+    column(1, 'empty', empty),
+    column(2, 'list', { type: 'list', 'element-id': 4, 'element-required': false, element: empty }),
+    column(3, 'some', {
+      type: 'struct',
+      fields: [column(5, 'empty', empty), column(6, 'n', 'long')],
+    }),
+  ]
+  await lake.catalog.create('kafka.orders', {
+    schema: { type: 'struct', 'schema-id': 0, fields },
+    spec: { 'spec-id': 0, fields: [] },
+    properties: {},
+  })
+  const task = lake.task({ more: { 'iceberg.tables.metadata-columns': '' } })
+  const values = [{ some: { n: 1 } }, { empty: {} }, { list: [{}] }, { some: { empty: {} } }]
+  await task.put(values.map((value, offset) => recordAt(offset, value)))
+  await task.put([])
+  assert.deepEqual(await lake.rows(), [[null, null, { empty: null, n: 1n }]])
+  assert.deepEqual(
+    lake.rejected.map((text) => /column (\S+) can only be null/.exec(text)?.[1]),
+    ['empty', 'list', 'some.empty'],
+  )
 })

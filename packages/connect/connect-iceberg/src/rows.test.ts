@@ -37,6 +37,7 @@ test('a column takes a value unchanged, or rejects it', () => {
     ['decimal(3, 1)', '-99.90', -999n, ['100', '0.05', '']],
     ['date', new Date(-86_400_000), -1, [new Date(1), 1]],
     ['time', new Date(86_399_999), 86_399_999_000n, [new Date(-1), new Date(86_400_000)]],
+    ['time', '12:00:01.000002', 43_201_000_002n, ['24:00', '12:00:00.0000001', '12:00:00+02:00']],
     ['timestamptz', '1970-01-01T01:00:00.000001+01:00', 1n, ['1970-01-01T00:00:00.0000001Z', 1]],
     ['uuid', uuid, Buffer.alloc(16, 255), [`${uuid}ff`, `ff${uuid}`]],
     ['fixed[2]', Buffer.of(1, 2), Uint8Array.of(1, 2), [Buffer.of(1), Buffer.of(1, 2, 3)]],

@@ -35,6 +35,8 @@ const DAY_MICROS = 86_400_000_000n
 const INFINITE_MICROS = 2n ** 63n - 1n
 const INFINITE_DAYS = 2 ** 31 - 1
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i
+/** Without an offset, which a column of the type `time` could not keep. */
+const TIME_OF_DAY = /^\d\d:\d\d[\d:.]*$/
 const WAY_OUT = ': change the column, or convert the field with the transform Cast'
 const TIME_WAY_OUT =
   '. Iceberg has microseconds, and times below 24:00: use the transform Cast and a column of its type'
@@ -273,7 +275,8 @@ const CONVERTERS: Readonly<Record<string, ConvertPrimitive>> = {
       : undefined
   },
   time(value, schema) {
-    const micros = toMicros(value, schema)
+    const isText = typeof value === 'string' && TIME_OF_DAY.test(value)
+    const micros = isText ? toMicros(`1970-01-01T${value}`, null) : toMicros(value, schema)
     return micros !== undefined && micros >= 0n && micros < DAY_MICROS ? micros : undefined
   },
   timestamp: toMicros,

@@ -49,10 +49,15 @@ export function parsePartitionTerms(
 /**
  * The first spec of a table. Throws an IcebergError if a column is missing or has the wrong type.
  */
-export function parsePartitionSpec(text: string, schema: StructType): PartitionSpec {
+export function parsePartitionSpec(
+  text: string,
+  schema: StructType,
+  { ignoresCase = false } = {},
+): PartitionSpec {
   const columns = flattenColumns(schema)
+  const fold = (name: string): string => (ignoresCase ? name.toLowerCase() : name)
   const fields = parsePartitionTerms(text).map(({ column, transform }, index) => {
-    const source = columns.find(({ path }) => path.join('.') === column)
+    const source = columns.find(({ path }) => fold(path.join('.')) === fold(column))
     if (source === undefined)
       throw new IcebergError(
         `Cannot partition by ${column}: the columns are ${columns.map(({ path }) => path.join('.')).join(', ')}`,
@@ -61,7 +66,7 @@ export function parsePartitionSpec(text: string, schema: StructType): PartitionS
     return {
       'source-id': source.id,
       'field-id': FIRST_PARTITION_ID + index,
-      name: column + suffix,
+      name: source.path.join('.') + suffix,
       transform,
     }
   })

@@ -87,7 +87,9 @@ export class Draft {
           schema,
           findIdFields(schema, this.#config, keyNames(this.#keyed, schema, this.#config)),
         )
-      const spec = parsePartitionSpec(this.#config['iceberg.tables.default-partition-by'], schema)
+      const spec = parsePartitionSpec(this.#config['iceberg.tables.default-partition-by'], schema, {
+        ignoresCase: this.#config['iceberg.tables.schema-case-insensitive'],
+      })
       // The version is not kept among the properties.
       const { 'format-version': _version, ...properties }: Properties = {
         ...NEW_TABLE_PROPERTIES,

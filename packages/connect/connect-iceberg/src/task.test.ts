@@ -473,3 +473,14 @@ test('a struct without fields stays out of the files, and only takes null', asyn
     ['empty', 'list', 'some.empty'],
   )
 })
+
+test('if case is ignored, it also is in the columns to partition by', async () => {
+  using lake = new Lake()
+  const more = { 'iceberg.tables.default-partition-by': 'LAND, truncate(buyer.name, 1)' }
+  const records = [recordAt(0, { land: 'de', Buyer: { Name: 'Ada' } })]
+  await assert.rejects(lake.task({ more }).put(records), /Cannot partition by LAND/)
+  const task = lake.task({ more: { ...more, 'iceberg.tables.schema-case-insensitive': 'true' } })
+  await task.put(records)
+  await task.put([])
+  assert.deepEqual(Object.values((await lake.table()).files[0]?.partition ?? {}), ['de', 'A'])
+})

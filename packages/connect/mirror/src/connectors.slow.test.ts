@@ -233,3 +233,38 @@ test('MirrorMaker copies both ways, and no copy comes back', async () => {
   )
   assert.match(String(await invalid.failed), /B->A: .*configuration topics/s)
 })
+
+test("a producer's key that misses the copied records gets a warning with one that reaches them", async () => {
+  const configs = { 'max.message.bytes': 3_000_000 }
+  await using a = await startKafka({ topics: [{ name: 't', configs }] })
+  await using b = await startKafka()
+  const value = 'x'.repeat(2_000_000)
+  await a.client().producer({ maxRequestSize: 3_000_000 }).send({ topic: 't', value })
+  const keys = ['producer.max.request.size', 'producer.override.max.request.size']
+  const properties = {
+    ...oneReplica,
+    ...entriesFor(['offset', 'status'], '.storage.partitions', '1'),
+    ...Object.fromEntries(keys.map((key) => [`A->B.${key}`, '3000000'])),
+    clusters: 'A, B',
+    'A.bootstrap.servers': a.bootstrapServers,
+    'B.bootstrap.servers': b.bootstrapServers,
+    'A->B.enabled': 'true',
+    'A->B.producer.linger.ms': '5',
+    'A->B.target.producer.batch.size': '5',
+    'B.producer.buffer.memory': '9000000',
+    'task.isolation': 'none',
+  }
+  const lines: string[] = []
+  const logging = createLogging({ sink: ({ message }) => void lines.push(message) })
+  await using mirror = new MirrorMaker(properties, { logging, clusters: ['B'] })
+  assert.equal((await values(b, 'A.t', 1)).length, value.length)
+  await mirror.stop()
+  const advice = /key (\S+) does not apply to the copied records.* set (\S+)\./
+  assert.deepEqual(
+    new Set(lines.flatMap((line) => advice.exec(line)?.slice(1).join(' ') ?? [])),
+    new Set([
+      'A->B.target.producer.batch.size A->B.producer.override.batch.size',
+      'producer.linger.ms producer.override.linger.ms',
+    ]),
+  )
+})

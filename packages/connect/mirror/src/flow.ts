@@ -16,6 +16,23 @@ export const select = (properties: Properties, keys: { test(key: string): boolea
 /** The keys of a cluster that apply to all of its clients. */
 export const CONNECTION_KEYS = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
 
+/**
+ * As in Apache Kafka, the worker's producer writes the copied records, and a connector's own only
+ * writes offset syncs. Returns a warning for each key below `prefix` that `overridePrefix` lacks.
+ */
+export function producerKeyWarnings(
+  properties: Properties,
+  prefix: string,
+  overridePrefix: string,
+): string[] {
+  return Object.keys(withPrefix(properties, prefix))
+    .filter((key) => !key.startsWith('override.') && !(overridePrefix + key in properties))
+    .map(
+      (key) =>
+        `The key ${prefix}${key} does not apply to the copied records, only to offset syncs. For the records, set ${overridePrefix}${key}.`,
+    )
+}
+
 /** One direction between two clusters: what it copies, and its clients. */
 export class Flow implements AsyncDisposable {
   readonly source: string

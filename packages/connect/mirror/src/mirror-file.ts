@@ -1,6 +1,6 @@
 import { ConfigException, parseSettings, setting, withPrefix } from '@samsa/connect'
 import type { Properties } from '@samsa/connect'
-import { CONNECTION_KEYS, select } from './flow.ts'
+import { CONNECTION_KEYS, producerKeyWarnings, select } from './flow.ts'
 import { mirrorKeys } from './settings.ts'
 
 export interface Direction {
@@ -70,6 +70,16 @@ export class MirrorFile {
       mirrorKeys.includes(key) || patterns.some((pattern) => pattern.test(key))
     return Object.keys(this.#properties).filter(
       (key) => !isRead(key) && !prefixes.some((prefix) => key.startsWith(prefix)),
+    )
+  }
+
+  /** The connector cannot tell these keys from those of the cluster, which do reach the worker. */
+  producerKeyWarnings({ source, target }: Direction): string[] {
+    const flow = `${source}->${target}.`
+    return producerKeyWarnings(
+      this.#properties,
+      `${flow}target.producer.`,
+      `${flow}producer.override.`,
     )
   }
 

@@ -58,6 +58,7 @@ export class MirrorMaker implements AsyncDisposable {
     const failure = Promise.withResolvers<unknown>()
     this.failed = failure.promise
     for (const direction of directions) {
+      for (const warning of file.producerKeyWarnings(direction)) this.#log.warn(warning)
       const path = `/${encodeURIComponent(direction.source)}/${encodeURIComponent(direction.target)}`
       const options: WorkerOptions = {
         mode: 'distributed',

@@ -8,6 +8,7 @@ import {
   repeat,
   withoutTasks,
 } from '../coordination.ts'
+import { producerKeyWarnings } from '../flow.ts'
 import { JAVA_PACKAGE, sourceSettings, otherMirrorKeys } from '../settings.ts'
 import { RemoteTopics } from './remote-topics.ts'
 import { MirrorSourceTask, topicIdProperties } from './task.ts'
@@ -28,6 +29,12 @@ export const mirrorSource = sourceConnector({
   start(config, context) {
     if (!config.enabled) return withoutTasks
     const flow = parseFlow(context)
+    for (const warning of producerKeyWarnings(
+      context.properties,
+      'producer.',
+      'producer.override.',
+    ))
+      context.log.warn(warning)
     const topics = new RemoteTopics(flow, config, context.log)
     const assignment = new Assignment(context, ASSIGNMENT_KEY)
     void repeat(context, 'refresh topics', intervalMsOf(config, 'refresh.topics'), async () => {

@@ -4,6 +4,7 @@ import { after, before, test } from 'node:test'
 import { startKafka } from '@samsa/testing'
 
 import { restore, takeSnapshot, verifyBackup } from '../src/index.ts'
+import { setConfigs } from '../src/restore/target-topic.ts'
 import type { SnapshotOptions } from '../src/snapshot/take-snapshot.ts'
 import { putChecked } from '../src/store/checked-objects.ts'
 import { putRun, readRuns } from '../src/store/runs.ts'
@@ -217,4 +218,26 @@ test('a snapshot has exactly its range, or says why not', async () => {
       expected,
     )
   }
+})
+
+test('with new offsets, a compacted topic with a record without a key is rejected at the start', async () => {
+  const it = await newCase('keyless')
+  await source.produce('keyless', [{ key: 'k', value: 'a' }, { value: 'b' }])
+  const compact = (kafka: typeof source, name: string) =>
+    setConfigs(kafka.client().admin(), name, ['cleanup.policy'], { 'cleanup.policy': 'compact' })
+  await compact(source, 'keyless')
+  await it.backUp()
+  await assert.rejects(
+    it.restore({ renumbers: true }),
+    /offset 1 of keyless-0 has no key.*--topic-config cleanup.policy=delete.*Nothing was changed/s,
+  )
+  assert.ok(!(await target.client().admin().listTopics()).some(({ name }) => name === 'keyless'))
+
+  const configs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' }
+  assert.deepEqual(await it.values('keyless', { renumbers: true, configs }), ['a', 'b'])
+  await compact(target, 'keyless')
+  assert.deepEqual(await it.values('keyless', { renumbers: true }), ['a', 'b'])
+  await target.createTopic('keyless-prepared', { configs })
+  assert.deepEqual(await it.values('keyless-prepared', { renumbers: true }), ['a', 'b'])
+  assert.deepEqual(await it.values('keyless-at-offsets'), ['a', 'b'])
 })

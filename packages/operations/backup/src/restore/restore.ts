@@ -13,6 +13,7 @@ import type { Configs } from '../topic-info.ts'
 import { describeRevived, planClusterRestore } from './cluster-restore.ts'
 import { findRunningGroups } from './group-restore.ts'
 import { canKeepOffsets } from './kept-offsets.ts'
+import { checkKeys } from './keyless-records.ts'
 import type { RestoreOptions, RestoreReport } from './restore-api.ts'
 import { planRestore } from './restore-plan.ts'
 import type { TopicPlan } from './restore-plan.ts'
@@ -122,6 +123,7 @@ export async function restore(
     options.without ?? [],
   )
   report.losses.push(...acceptOrRefuse([...new Set(losses)], options))
+  for (const task of tasks) await checkKeys(task, select)
   options.onStart?.(lastRun.timeMs)
   if (tasks.some(({ found }) => found !== undefined && isUnfinished(found))) options.onPartial?.()
   const context = { select, options, report, mayWriteShareStates }

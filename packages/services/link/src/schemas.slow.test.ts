@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { createNodeWorld } from '@samsa/node-runtime'
-import { SchemaRegistryClient } from '@samsa/serde'
+import { SchemaRegistryClient, unlessMissing } from '@samsa/serde'
 import { startKafka } from '@samsa/testing'
 import { subjectScopes } from './finality.ts'
 import type { SubjectScope } from './finality.ts'
@@ -9,6 +9,10 @@ import { SchemaCopier } from './schemas.ts'
 
 function record(name: string, type: string): string {
   return JSON.stringify({ type: 'record', name, fields: [{ name: 'field', type }] })
+}
+
+function setAlias(registry: SchemaRegistryClient, subject: string, alias: string | null) {
+  return registry.request('PUT', `/config/${subject}`, { body: { alias } })
 }
 
 /** Two registries. `copy` runs a round of one copier, and returns what has failed. */
@@ -182,6 +186,7 @@ test('the versions of a subject that has become an alias are copied', async () =
   await theirs.request('PUT', '/config/old', { body: { alias: 'new' } })
   assert.deepEqual(await copy(), [])
   assert.equal((await ours.schemaById(id)).schema, '"long"')
+  await setAlias(ours, 'old', null)
   assert.deepEqual(await ours.versions('old', { deleted: true }), [1, 2])
   assert.deepEqual(await ours.versions('old'), [2])
 })
@@ -193,9 +198,52 @@ test('a deleted subject costs no search of the registry, unless it is an alias',
   await theirs.deleteSubject('gone')
   const { mock } = t.mock.method(SchemaRegistryClient.prototype, 'request')
   assert.deepEqual(await copy(), [])
-  assert.ok(mock.calls.every(({ arguments: [, path] }) => path !== '/schemas'))
+  const searches = mock.calls.filter(({ arguments: [, path] }) => path === '/schemas')
+  assert.ok(searches.every(({ arguments: [, , options] }) => options?.query?.['aliases'] === true))
   const { id } = await theirs.register('old', { schema: '"long"' })
   await theirs.request('PUT', '/config/old', { body: { alias: 'gone' } })
   assert.deepEqual(await copy(), [])
   assert.equal((await ours.schemaById(id)).schema, '"long"')
+})
+
+test('aliases follow the source, and one that only this registry has stays', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  const resolve = async (alias: string) => (await unlessMissing(ours.version(alias)))?.subject
+  for (const subject of ['one', 'two', ':.staging:one'])
+    await theirs.register(subject, { schema: '"int"' })
+  await setAlias(theirs, 'short', 'one')
+  await setAlias(theirs, ':.staging:other', 'one')
+  await setAlias(ours, 'local', 'one')
+  assert.deepEqual(await copy(), [])
+  assert.deepEqual(
+    [await resolve('short'), await resolve(':.staging:other')],
+    ['one', ':.staging:one'],
+  )
+  await setAlias(theirs, 'short', 'two')
+  assert.deepEqual([await copy(() => 'versions'), await resolve('short')], [[], 'one'])
+  assert.deepEqual([await copy(), await resolve('short')], [[], 'two'])
+  await setAlias(theirs, 'short', null)
+  assert.deepEqual([await copy(), await resolve('short')], [[], undefined])
+  assert.equal(await resolve('local'), 'one')
+  assert.equal(await ours.mode('short'), 'READWRITE')
+})
+
+test("changes of an alias's own versions do not reach the subject that it stands for", async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  await theirs.setCompatibility('NONE')
+  await theirs.register('old', { schema: '"int"' })
+  await theirs.register('new', { schema: '"string"' })
+  await setAlias(theirs, 'old', 'new')
+  assert.deepEqual(await copy(), [])
+  await setAlias(theirs, 'old', null)
+  await theirs.register('old', { schema: '"long"' })
+  await theirs.deleteVersion('old', 1)
+  await setAlias(theirs, 'old', 'new')
+  assert.deepEqual(await copy(), [])
+  assert.equal((await ours.version('old')).subject, 'new')
+  assert.deepEqual(await ours.versions('new'), [1])
+  await setAlias(theirs, 'old', null)
+  assert.deepEqual([await copy(), await ours.versions('old')], [[], [2]])
 })

@@ -3,9 +3,10 @@ import type { StoredClient } from '@samsa/config'
 import type { World } from '@samsa/ports'
 import { contextOf, qualified, searchVersions } from '@samsa/registry'
 import { hasEncryptionRule } from '@samsa/registry/key-transfer'
-import { RegistryError, SchemaRegistryClient, unlessMissing } from '@samsa/serde'
+import { SchemaRegistryClient, unlessMissing } from '@samsa/serde'
 import type { CompatibilityLevel, RegisteredSchema } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
+import { configPath, listAliases, readAlias, unlessAbsent, writeAlias } from './aliases.ts'
 import type { SubjectScope } from './finality.ts'
 import { httpAccess } from './http-access.ts'
 import { KeyCopier } from './keys.ts'
@@ -36,6 +37,8 @@ export class SchemaCopier {
   readonly #copied = new Map<string, Outline>()
   /** `version subject` of those that this round has found with the same id on both sides. */
   readonly #compared = new Set<string>()
+  /** The names that are aliases at the source, or may still be aliases here. */
+  readonly #aliases = new Set<string>()
   /** That of the current round. */
   #confirm: Round['confirm'] | undefined
 
@@ -61,6 +64,7 @@ export class SchemaCopier {
       if (scope === 'none') return
       const outline = await this.#readOutline(subject)
       if (isDeepStrictEqual(this.#copied.get(subject), outline)) return
+      this.#aliases.add(subject)
       for (const version of outline.versions) await this.#copyVersion(subject, version, [])
       if (scope === 'versions') this.#copied.set(subject, outline)
       else if (this.#deletedVersions(outline).length > 0) withDeleted.push(outline)
@@ -69,11 +73,31 @@ export class SchemaCopier {
     this.#compared.clear()
     for (const subject of await this.#source.subjects(WITH_DELETED))
       await copySubject(subject).catch(failed(subject))
+    await this.#copyAliases(fail, scopeOf)
     await this.#keys.copy({ fail, confirm, scopeOf, areNeeded: this.#hasEncryption })
     // Deletions come last, since a version that is yet to be copied may refer to a deleted one.
     // One that comes before the deletion of its referrer fails, and succeeds in the next round.
     if (!isComplete) return
     for (const outline of withDeleted) await this.#finish(outline).catch(failed(outline.subject))
+  }
+
+  async #copyAliases(
+    fail: Round['fail'],
+    scopeOf: (subject: string) => SubjectScope,
+  ): Promise<void> {
+    const copyAlias = async (name: string): Promise<void> => {
+      const alias = await readAlias(this.#source, name)
+      if (alias !== (await readAlias(this.#target, name)))
+        await this.#importing(name, () => writeAlias(this.#target, name, alias))
+      if (alias === null) this.#aliases.delete(name)
+    }
+    const failed = (what: string) => (error: unknown) => {
+      fail(`${what} not copied: ${messageOf(error)}`)
+    }
+    const listed = await listAliases(this.#source).catch(failed('The aliases of subjects are'))
+    for (const name of listed ?? []) this.#aliases.add(name)
+    for (const name of this.#aliases)
+      if (scopeOf(name) === 'all') await copyAlias(name).catch(failed(`The alias ${name} is`))
   }
 
   async #readOutline(subject: string): Promise<Outline> {
@@ -93,7 +117,7 @@ export class SchemaCopier {
     return {
       subject,
       versions: own.map(({ version }) => version),
-      live: own.flatMap(({ version, deleted }) => (deleted === true ? [] : version)),
+      live: liveVersions(own),
       latestId: own.at(-1)?.id,
       compatibility,
     }
@@ -109,13 +133,16 @@ export class SchemaCopier {
   async #finish(outline: Outline): Promise<void> {
     const { subject, live, compatibility } = outline
     const target = this.#target
-    const ours = (await unlessMissing(target.versions(subject))) ?? []
+    const isAlias = (await readAlias(target, subject)) !== null
+    const ours = isAlias
+      ? liveVersions(await ownVersions(target, subject))
+      : ((await unlessMissing(target.versions(subject))) ?? [])
     const obsolete = this.#deletedVersions(outline).filter((version) => ours.includes(version))
     const needsLevel = live.length > 0 && compatibility !== (await target.compatibility(subject))
     const wasInterrupted = (await this.#ownMode(subject)) === 'IMPORT'
     const needsChange = obsolete.length > 0 || needsLevel
     if (needsChange || wasInterrupted)
-      await this.#importing(subject, async () => {
+      await this.#withoutAlias(subject, async () => {
         for (const version of obsolete) await target.deleteVersion(subject, version)
         if (needsLevel) await target.setCompatibility(compatibility, subject)
       })
@@ -160,14 +187,30 @@ export class SchemaCopier {
   async #isSameSchema(theirs: RegisteredSchema, ours: RegisteredSchema): Promise<boolean> {
     if (theirs.schema === ours.schema) return true
     const { subject, schema, schemaType, references } = theirs
-    const lookup = this.#target.lookUp(subject, { schema, schemaType, references }, WITH_DELETED)
-    return (await unlessMissing(lookup))?.id === ours.id
+    const lookUp = () =>
+      unlessMissing(this.#target.lookUp(subject, { schema, schemaType, references }, WITH_DELETED))
+    const isAlias = (await readAlias(this.#target, subject)) !== null
+    return (await (isAlias ? this.#withoutAlias(subject, lookUp) : lookUp()))?.id === ours.id
   }
 
   async #import(theirs: RegisteredSchema): Promise<{ readonly id: number }> {
     const { subject, version, id, schemaType, schema, references, metadata, ruleSet } = theirs
     const content = { version, id, schemaType, schema, references, metadata, ruleSet }
-    return await this.#importing(subject, () => this.#target.register(subject, content))
+    return await this.#withoutAlias(subject, () => this.#target.register(subject, content))
+  }
+
+  /** `#importing` for a subject's own versions. With an alias, its paths lead to another subject. */
+  async #withoutAlias<Result>(subject: string, change: () => Promise<Result>): Promise<Result> {
+    return await this.#importing(subject, async () => {
+      const alias = await readAlias(this.#target, subject)
+      if (alias === null) return await change()
+      await writeAlias(this.#target, subject, null)
+      try {
+        return await change()
+      } finally {
+        await writeAlias(this.#target, subject, alias)
+      }
+    })
   }
 
   /** Runs `change` in the mode IMPORT, in which producers cannot register, and then ends it. */
@@ -197,7 +240,7 @@ function configInForce(
   subject: string,
 ): Promise<{ readonly compatibilityLevel?: CompatibilityLevel; readonly alias?: string }> {
   const query = { defaultToGlobal: true }
-  return registry.request('GET', `/config/${encodeURIComponent(subject)}`, { query })
+  return registry.request('GET', configPath(subject), { query })
 }
 
 /** None in a registry that lacks the search. */
@@ -208,17 +251,12 @@ async function ownVersions(
   return (await unlessAbsent(searchVersions(registry, subject))) ?? []
 }
 
-function modePath(subject: string): string {
-  return `/mode/${encodeURIComponent(subject)}`
+function liveVersions(versions: readonly RegisteredSchema[]): number[] {
+  return versions.flatMap(({ version, deleted }) => (deleted === true ? [] : version))
 }
 
-async function unlessAbsent<Result>(request: Promise<Result>): Promise<Result | undefined> {
-  try {
-    return await request
-  } catch (error) {
-    if (error instanceof RegistryError && error.status === 404) return undefined
-    throw error
-  }
+function modePath(subject: string): string {
+  return `/mode/${encodeURIComponent(subject)}`
 }
 
 function registryClient(world: World, client: StoredClient): SchemaRegistryClient {

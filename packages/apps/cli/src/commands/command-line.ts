@@ -116,7 +116,11 @@ export function produce(command: Command, terminal: Terminal, exit: (code: numbe
     .option('--value-message <name>', 'the Protobuf message of values; by default the first')
     .option('--key-message <name>', 'the same for keys')
     .option('-H, --header <name=value...>', 'a header for every record', collect, [])
-    .option('--acks <acks>', 'all, 1 or 0; with all, the producer is idempotent', 'all')
+    .option(
+      '--acks <acks>',
+      'all, 1 or 0; with all, the producer is idempotent; with 0, rejected records go unnoticed',
+      'all',
+    )
     .addOption(
       new Option('-z, --compression <codec>', 'compress the batches')
         .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])

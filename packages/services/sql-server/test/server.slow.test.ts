@@ -199,6 +199,26 @@ describe('the SQL server', { concurrency: true }, () => {
     await total(13)
   })
 
+  test('a stream and an aggregate get the rows of a table as they were computed', async () => {
+    await using sql = await startServer(kafka, { 'service.id': 'drawn' })
+    const drawn = '(SELECT k, n, UUID() id FROM lots)'
+    await sql.run(
+      `CREATE TABLE lots (k STRING PRIMARY KEY, n INT) WITH (VALUE_FORMAT='JSON', PARTITIONS=1);
+       CREATE STREAM draws (k STRING KEY, n INT) WITH (VALUE_FORMAT='JSON', PARTITIONS=1);
+       INSERT INTO lots VALUES ('a', 1); INSERT INTO lots VALUES ('a', 2);
+       INSERT INTO draws VALUES ('a', 0); INSERT INTO draws VALUES ('a', 0);
+       CREATE STREAM won AS SELECT d.k, l.n, id FROM draws d LEFT JOIN ${drawn} l ON d.k = l.k;
+       CREATE TABLE ids AS SELECT id, SUM(n) total FROM ${drawn} GROUP BY id;`,
+      // With watermarks, Streams itself empties the caches before a lookup.
+      { ...EARLIEST, watermarks: 'none' },
+    )
+    const [first, second] = await sql.rows('SELECT l_n, id FROM won EMIT CHANGES LIMIT 2;')
+    assert.deepEqual([first[0], second], [2, first])
+    await becomes(() => sql.rows('SELECT total FROM ids WHERE total != 0;'), [[2]])
+    await sql.run("INSERT INTO lots VALUES ('a', 5);")
+    await becomes(() => sql.rows('SELECT total FROM ids WHERE total != 0;'), [[5]])
+  })
+
   test('a push query gets what comes after its header, and leaves nothing behind', async () => {
     const settings = { 'service.id': 'push', 'max.open.queries.per.user': '1' }
     await using sql = await startServer(kafka, settings)

@@ -8,12 +8,13 @@ import type { Call, Expression } from '../syntax/expression.ts'
 import { printExpression } from '../syntax/print.ts'
 import type { Query, WindowClause } from '../syntax/query.ts'
 import type { Input } from './joins.ts'
-import type { AggregateWindow, Computed } from './plan.ts'
+import type { AggregateStep, AggregateWindow, Computed } from './plan.ts'
 import { listColumns, reference } from './scope.ts'
 import type { Selected } from './selection.ts'
 import { isWindowBound, WINDOW_BOUNDS } from './source-columns.ts'
 import { isKeyedBy, isSameExpression } from './stage.ts'
 import type { Planner, Stage } from './stage.ts'
+import { VolatileColumns } from './volatility.ts'
 
 /** Without a grace period, a window accepts records until a day after its start. */
 const DEFAULT_LIFE_MS = 24 * 60 * 60 * 1000
@@ -149,18 +150,12 @@ export function planAggregation(
     stage.layout !== 'scattered' &&
     stage.window === undefined &&
     isKeyedBy(stage, keyExpressions)
-  const needed = new Set([...keys, ...calls].flatMap(({ expression }) => listColumns(expression)))
-  const narrowed = stage.columns
-    .filter(({ name }) => needed.has(name))
-    .map(({ name }) => ({ name, expression: reference(name) }))
   const aggregated: Stage = {
     ...stage,
     step: {
       kind: 'aggregate',
-      input: isInPlace ? stage.step : planner.project(stage, narrowed).step,
+      ...(isInPlace ? { input: stage.step, keys, calls } : narrow(planner, stage, groups)),
       name: planner.name('aggregate'),
-      keys,
-      calls,
       isInPlace,
       properties: Object.fromEntries(
         Object.entries(planner.context.properties).filter(([key]) =>
@@ -190,6 +185,27 @@ export function planAggregation(
       suggestion: 'Add one, such as COUNT(*).',
     })
   return { stage: result, selected: rewritten }
+}
+
+/** Only the needed columns go to the partition of their group. */
+function narrow(
+  planner: Planner,
+  stage: Stage,
+  groups: Groups,
+): Pick<AggregateStep, 'input' | 'keys' | 'calls'> {
+  const volatile = new VolatileColumns(planner)
+  const stable = (expression: Expression): Expression =>
+    stage.kind === 'TABLE' ? volatile.extract(expression) : expression
+  const keys = groups.keys.map(({ name, expression }) => ({ name, expression: stable(expression) }))
+  const calls = groups.calls.map(({ name, expression }) => ({
+    name,
+    expression: { ...expression, arguments: expression.arguments.map(stable) },
+  }))
+  const needed = new Set([...keys, ...calls].flatMap(({ expression }) => listColumns(expression)))
+  const kept = stage.columns
+    .filter(({ name }) => needed.has(name))
+    .map(({ name }) => ({ name, expression: reference(name) }))
+  return { input: planner.project(stage, [...kept, ...volatile.columns]).step, keys, calls }
 }
 
 function resultType(planner: Planner, stage: Stage, call: Call) {

@@ -1,7 +1,7 @@
 import { printExpression } from '../syntax/print.ts'
 import type { Field } from '../types/sql-type.ts'
 import { keepsStoredValues } from '../types/widening.ts'
-import { isTable, listSteps, planSources } from './plan.ts'
+import { isTable, listSteps, planSources, storesComputedRows } from './plan.ts'
 import type { Computed, QueryPlan, ReadStep, Step } from './plan.ts'
 import { payloadColumns } from './source-columns.ts'
 
@@ -62,6 +62,12 @@ function stateOf(step: Step): Record<string, unknown> {
   }
 }
 
+/** What decides the rows in the stores of filters and projections. */
+function printComputedRows({ step }: QueryPlan): string {
+  const stored = listSteps(step).filter(storesComputedRows)
+  return JSON.stringify(stored.map((one) => [one.store, shapeOf(one), tableFilters(one)]))
+}
+
 /** Whether the columns that `old` has put into stores and topics have the same meaning in `next`. */
 function keepsColumns({ source, used }: ReadStep, next: QueryPlan): boolean {
   const columns = payloadColumns(
@@ -105,6 +111,8 @@ export function findIncompatibility(
       return source.name === other?.name && source.topic === other.topic
     })
   if (!isSameSources) return 'A running query cannot change its sources.'
+  if (printComputedRows(old) !== printComputedRows(next))
+    return 'Its state lacks the rows that the new query computes from the clock or random numbers.'
   const [before = [], after = []] = [old, next].map(({ step }) =>
     listSteps(step).flatMap((earlier) => Object.entries(stateOf(earlier))),
   )

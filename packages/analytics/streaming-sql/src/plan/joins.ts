@@ -16,6 +16,7 @@ import type { JoinStep, KeyLayout, RepartitionStep } from './plan.ts'
 import { reference, Scope } from './scope.ts'
 import { isKeyedBy, isSameExpression } from './stage.ts'
 import type { KeyPart, Planner, Stage } from './stage.ts'
+import { isVolatile, VolatileColumns } from './volatility.ts'
 
 /** The records of a FROM, or of a part of it, and the names of their columns. */
 export interface Input {
@@ -60,24 +61,29 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
   checkWindows(left, right, join)
 
   const name = planner.name('join')
-  const columns = [...left.stage.columns, ...right.stage.columns]
   const common = { kind: 'join', name, type: join.type } as const
   if (isByForeignKey(left, join)) {
     checkForeignKeyJoin(left, join)
-    const keyed = rekey(right, type)
-    const rows = planner.isolatesJoins
+    const keyed = rekey(planner, right, type)
+    const placed = planner.isolatesJoins
       ? repartition(left.stage, `${name}-left`)
       : uniteRows(planner, left.stage)
+    const { rows, foreignKey } = withStableKey(planner, placed, left.on)
     const mustMove = planner.isolatesJoins || isScattered(keyed)
     const table = (mustMove ? repartition : enforceLayout)(keyed, `${name}-right`)
-    const step = { ...common, left: rows.step, right: table.step, foreignKey: left.on }
+    const step = { ...common, left: rows.step, right: table.step, foreignKey }
+    const columns = [...rows.columns, ...table.columns]
     // The key stays, and so does a ROWKEY that an earlier join has added for it.
     const kept = new Scope([...first.scope.columns, ...second.scope.columns])
     return { stage: { ...rows, step, columns }, scope: kept }
   }
 
   const align = planner.isolatesJoins ? repartitionBoth : copartition
-  const [leftStage, rightStage] = align(rekey(left, type), rekey(right, type), name)
+  const [leftStage, rightStage] = align(
+    rekey(planner, left, type),
+    rekey(planner, right, type),
+    name,
+  )
   const key = joinKey(join, type, leftStage, rightStage)
   const step: JoinStep = {
     ...common,
@@ -86,6 +92,7 @@ export function planJoin(planner: Planner, first: Input, second: Input, join: Jo
     ...(join.within && { within: join.within }),
   }
   const { keyFormat } = leftStage.keyFormat.name === 'NONE' ? rightStage : leftStage
+  const columns = [...leftStage.columns, ...rightStage.columns]
   const stage = { ...leftStage, step, columns, key: [key], keyFormat }
   if (key.options.length > 0) return { stage, scope }
   return withKeyColumn({ ...stage, step }, scope, type)
@@ -194,8 +201,23 @@ function checkForeignKeyJoin({ on }: Side, { type, at }: Join): void {
   )
 }
 
-function rekey({ stage, on, oldKeys }: Side, type: SqlType): Stage {
+/** A row has to leave the foreign key that it has had. */
+function withStableKey(planner: Planner, stage: Stage, on: Expression) {
+  const volatile = new VolatileColumns(planner)
+  const foreignKey = volatile.extract(on)
+  if (foreignKey === on) return { rows: stage, foreignKey }
+  const kept = stage.columns.map(({ name }) => ({ name, expression: reference(name) }))
+  return { rows: planner.project(stage, [...kept, ...volatile.columns]), foreignKey }
+}
+
+function rekey(planner: Planner, { stage, parts, on, oldKeys }: Side, type: SqlType): Stage {
   if (isKeyedBy(stage, [on])) return stage
+  const volatile = parts.find((part) => isVolatile(part, planner.context.functions))
+  if (stage.kind === 'TABLE' && volatile !== undefined)
+    throw new SqlError('The key of a table cannot depend on the clock or on random numbers.', {
+      at: volatile.at,
+      suggestion: 'Move this condition to WHERE.',
+    })
   return {
     ...stage,
     step: { kind: 'rekey', input: stage.step, keys: [on], ...(oldKeys && { oldKeys }) },

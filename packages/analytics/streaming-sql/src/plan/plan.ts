@@ -61,12 +61,16 @@ export interface FilterStep {
   readonly kind: 'filter'
   readonly input: Step
   readonly condition: Expression
+  /** The store for the rows of a table that have passed, if the condition is volatile. */
+  readonly store?: string
 }
 
 export interface ProjectStep {
   readonly kind: 'project'
   readonly input: Step
   readonly columns: readonly Computed[]
+  /** The store for the resulting rows of a table, if a column is volatile. */
+  readonly store?: string
 }
 
 /** Adds a column for each table function, and makes a row for each item of the longest result. */
@@ -172,6 +176,10 @@ export function listSteps(step: Step): Step[] {
 export function isTable(step: Step): boolean {
   if (step.kind === 'read') return step.source.kind === 'TABLE'
   return step.kind === 'aggregate' || isTable(step.kind === 'join' ? step.left : step.input)
+}
+
+export function storesComputedRows(step: Step): step is FilterStep | ProjectStep {
+  return (step.kind === 'filter' || step.kind === 'project') && step.store !== undefined
 }
 
 /** Returns the streams and tables that a plan reads, each once, from left to right. */

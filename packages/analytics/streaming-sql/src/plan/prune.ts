@@ -1,9 +1,11 @@
 import { hasChangeEvents } from '../change-events/event-rows.ts'
 import type { Expression } from '../syntax/expression.ts'
-import type { Computed, ReadStep, Step } from './plan.ts'
+import { isTable } from './plan.ts'
+import type { Computed, FilterStep, ProjectStep, ReadStep, Step } from './plan.ts'
 import { listColumns } from './scope.ts'
 import { columnId, extraColumns, payloadColumns, ROWTIME } from './source-columns.ts'
 import type { Planner } from './stage.ts'
+import { isVolatileStep } from './volatility.ts'
 
 /** What the later steps need of a step. */
 interface Needs {
@@ -39,11 +41,15 @@ function visit(planner: Planner, step: Step, needs: Needs, isQueried: boolean): 
   switch (step.kind) {
     case 'read':
       return read(planner, step, { ...needs, rows: needs.rows || isQueried })
-    case 'filter':
-      return { ...step, input: before(step.input, adding(step.condition), true, isQueried) }
+    case 'filter': {
+      const input = before(step.input, adding(step.condition), true, isQueried)
+      // A sink can take needless tombstones, but the client of a push query would count them.
+      return withStore(planner, { ...step, input }, needs.rows || !planner.isPersistent)
+    }
     case 'project': {
       const columns = new Set(columnsOf(step.columns))
-      return { ...step, input: before(step.input, columns, needs.rows, isQueried) }
+      const input = before(step.input, columns, needs.rows, isQueried)
+      return withStore(planner, { ...step, input }, needs.rows)
     }
     case 'explode': {
       const calls = step.calls.map(({ expression }) => expression)
@@ -68,6 +74,11 @@ function visit(planner: Planner, step: Step, needs: Needs, isQueried: boolean): 
       return { ...step, left, right, ...(isQueried && { store: `${step.name}-result` }) }
     }
   }
+}
+
+function withStore(planner: Planner, step: FilterStep | ProjectStep, needsRows: boolean): Step {
+  const isStored = needsRows && isTable(step) && isVolatileStep(step, planner.context.functions)
+  return isStored ? { ...step, store: planner.name('computed') } : step
 }
 
 /** A table keeps whole rows, so that CREATE OR REPLACE can select other columns from its store. */

@@ -6,9 +6,11 @@ import type { Source } from '../catalog/source.ts'
 import { eventProcessor, hasChangeEvents, TruncationError } from '../change-events/event-rows.ts'
 import { TRUNCATION } from '../change-events/event-serde.ts'
 import { rowSerde, writesNull } from '../formats/row-serde.ts'
-import { listSteps, PLAN_VERSION } from '../plan/plan.ts'
-import type { QueryPlan, ReadStep, RekeyStep, RepartitionStep, Step } from '../plan/plan.ts'
+import { listSteps, PLAN_VERSION, storesComputedRows } from '../plan/plan.ts'
+import type { FilterStep, ProjectStep, QueryPlan, ReadStep } from '../plan/plan.ts'
+import type { RekeyStep, RepartitionStep, Step } from '../plan/plan.ts'
 import { listColumns } from '../plan/scope.ts'
+import { isVolatileStep } from '../plan/volatility.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { withTimeLimit } from '../time-limit.ts'
@@ -16,11 +18,11 @@ import { NULL } from '../types/sql-type.ts'
 import type { Row } from '../types/value.ts'
 import { aggregate } from './aggregates.ts'
 import { changesOf, widened, widenedTable } from './flow.ts'
-import type { Flow, Stream } from './flow.ts'
+import type { Flow, Stream, Table } from './flow.ts'
 import { gather, notingHomes, readsInPlace } from './grown-sources.ts'
 import { join, needsHistory } from './joins.ts'
 import { writeInOrder } from './ordered-output.ts'
-import { explosion, isVolatile, predicate, projection, rowFunction } from './row-functions.ts'
+import { explosion, predicate, projection, rowFunction } from './row-functions.ts'
 import { NULL_KEY, NULL_VALUE } from './runtime.ts'
 import type { QueryRuntime } from './runtime.ts'
 import { internalSerdes, isWindowed, keyHash, keyRow, otherHash } from './shape.ts'
@@ -66,13 +68,11 @@ class TopologyBuilder {
   readonly laterStores = new Map<string, string>()
   readonly #runtime: QueryRuntime
   readonly #steps: readonly Step[]
-  readonly #hasSink: boolean
   readonly #readsInPlace: readonly ReadStep[]
   /** By topic. A topology reads a topic once, also if a join has it on both sides. */
   readonly #inputs = new Map<string, Stream>()
 
-  constructor({ step, sink }: QueryPlan, runtime: QueryRuntime) {
-    this.#hasSink = sink !== undefined
+  constructor({ step }: QueryPlan, runtime: QueryRuntime) {
     this.#steps = listSteps(step)
     this.#readsInPlace = readsInPlace({ step })
     this.#runtime = runtime
@@ -87,14 +87,8 @@ class TopologyBuilder {
     const named = { name: this.#nameOf(step) }
     switch (step.kind) {
       case 'filter': {
+        if (table) return { table: this.#filterTable(step, table) }
         const passes = predicate(step, runtime)
-        // A filter tests the old row again to see whether it needs a tombstone, and would miss one.
-        const mayKeepOldRows = this.#hasSink && isVolatile(step, runtime)
-        if (table && mayKeepOldRows)
-          return {
-            table: widenedTable(table.mapValues((row) => (passes(row) ? row : null), named)),
-          }
-        if (table) return { table: table.filter((_key, row) => passes(row), named) }
         const matches = (_key: unknown, row: Row | null): boolean => {
           if (row === null) runtime.report(NULL_VALUE)
           return row !== null && passes(row)
@@ -102,8 +96,8 @@ class TopologyBuilder {
         return { stream: stream.filter(matches, named) }
       }
       case 'project': {
+        if (table) return { table: this.#projectTable(step, table) }
         const project = projection(step, runtime)
-        if (table) return { table: table.mapValues(project, named) }
         return { stream: stream.mapValues((row) => row && project(row), named) }
       }
       case 'explode': {
@@ -132,10 +126,33 @@ class TopologyBuilder {
     }
   }
 
+  #filterTable(step: FilterStep, table: Table): Table {
+    const passes = predicate(step, this.#runtime)
+    const named = { name: this.#nameOf(step) }
+    // A filter tests the old row to see whether it needs a tombstone, and would miss one.
+    if (step.store === undefined && isVolatileStep(step, this.#runtime.functions))
+      return widenedTable(table.mapValues((row) => (passes(row) ? row : null), named))
+    return table.filter((_key, row) => passes(row), this.#storeOptions(step) ?? named)
+  }
+
+  #projectTable(step: ProjectStep, table: Table): Table {
+    const project = projection(step, this.#runtime)
+    const stored = this.#storeOptions(step)
+    if (stored === undefined) return table.mapValues(project, { name: this.#nameOf(step) })
+    return table.mapValues(project, stored)
+  }
+
+  #storeOptions(step: FilterStep | ProjectStep) {
+    if (step.store === undefined) return undefined
+    const serdes = internalSerdes(shapeOf(step, this.#runtime.functions))
+    return { name: this.#nameOf(step), store: step.store, caching: this.#isCached(step), ...serdes }
+  }
+
   /**
    * A join of tables looks a change up in the other table, and would see what that table's cache has
    * not forwarded yet. If a row were deleted in both, neither would find a partner to delete. And
-   * a table that moves to its join must take all versions of its rows along.
+   * a table that moves to its join must take all versions of its rows along. A store of computed
+   * rows must not lag behind its input either: without watermarks, a stream would miss rows.
    */
   #isCached(step: Step): boolean {
     const needsAll = (later: Step): boolean =>
@@ -144,7 +161,8 @@ class TopologyBuilder {
     const hasHistory = (later: Step): boolean =>
       later.kind === 'join' && needsHistory(later, this.#runtime)
     const users = this.#steps.filter((later) => listSteps(later).includes(step))
-    return !users.some((later) => needsAll(later) || hasHistory(later))
+    const isCopy = (later: Step): boolean => later !== step && storesComputedRows(later)
+    return !users.some((later) => needsAll(later) || hasHistory(later) || isCopy(later))
   }
 
   /** Steps without state are numbered. Only those of reads, which stay, are in names of topics. */

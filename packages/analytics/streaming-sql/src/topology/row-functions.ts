@@ -9,7 +9,6 @@ import type { CompileOptions } from '../expressions/compile.ts'
 import type { ExplodeStep, FilterStep, ProjectStep } from '../plan/plan.ts'
 import { limitedRow } from '../row-size.ts'
 import { LimitError } from '../sql-error.ts'
-import { listNodes } from '../syntax/expression.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { printExpression } from '../syntax/print.ts'
 import { spend, withTimeLimit } from '../time-limit.ts'
@@ -73,18 +72,6 @@ export function rowFunction(
   })
   const evaluateAll = limitedRow(parts)
   return (row) => withTimeLimit(evaluateAll, row)
-}
-
-/** Whether a step reads the clock or random numbers, so that a row can get another result later. */
-export function isVolatile(step: FilterStep | ProjectStep, { functions }: Evaluation): boolean {
-  const expressions =
-    step.kind === 'filter' ? [step.condition] : step.columns.map(({ expression }) => expression)
-  return expressions.flatMap(listNodes).some((node) => {
-    // With an argument, UNIX_TIMESTAMP and its like only convert that.
-    if (node.kind !== 'call' || node.arguments.length > 0) return false
-    const definition = functions.get(node.name)
-    return definition?.kind === 'SCALAR' && definition.isVolatile === true
-  })
 }
 
 export function projection(

@@ -3,9 +3,10 @@ import type { SourceRecord } from '../catalog/source.ts'
 import { listSteps } from '../plan/plan.ts'
 import type { QueryPlan, Step } from '../plan/plan.ts'
 import { columnId } from '../plan/source-columns.ts'
+import { isVolatileStep } from '../plan/volatility.ts'
 import type { Row } from '../types/value.ts'
 import { compileFold } from './fold.ts'
-import { isVolatile, predicate, projection } from './row-functions.ts'
+import { predicate, projection } from './row-functions.ts'
 import type { Evaluation } from './row-functions.ts'
 import { keyRowSerde, shapeOf } from './shape.ts'
 import type { Key } from './shape.ts'
@@ -75,7 +76,7 @@ function derive(
     return { origin: step, name: step.name, toRow: (row) => row }
   if (step.kind !== 'filter' && step.kind !== 'project') return undefined
   // Only the topic has what such a step gave when the row was written.
-  if (isVolatile(step, runtime)) return undefined
+  if (isVolatileStep(step, runtime.functions)) return undefined
   const found = derive(step.input, runtime)
   const passes = step.kind === 'filter' ? predicate(step, runtime) : () => true
   const project = step.kind === 'project' ? projection(step, runtime) : (row: Row) => row

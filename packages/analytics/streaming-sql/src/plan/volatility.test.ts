@@ -149,3 +149,22 @@ test('a query cannot go on with stored rows that it lacks, or would not have com
   const [old, next] = [await planOf(join), await planOf(join.replace('>', '<'))]
   assert.match(findIncompatibility(old, next) ?? '', /from the clock/)
 })
+
+test('a plan without the store still deletes a row after a column from the clock', async () => {
+  const plan = asEarlier(await planOf(`TABLE o AS ${LEFT_OVER}`))
+  const query = new LocalQuery(plan, { functions, report() {} }, () => assert.fail())
+  await query.process(toRecord('10 leases 1 7,20'))
+  const written = await query.process(toRecord('30 leases 1'))
+  query.driver.close()
+  assert.deepEqual(
+    written.map(({ value }) => value),
+    [null],
+  )
+})
+
+test('a final result that fails a condition on the clock leaves no tombstone', async () => {
+  const query = `SELECT id, COUNT(*) FROM visits WINDOW TUMBLING (SIZE 10 MILLISECONDS) GROUP BY id
+    HAVING COUNT(*) > 1 AND UNIX_TIMESTAMP() > 0 EMIT FINAL`
+  const inputs = ['1 visits 1 a', '2 visits 2 a', '3 visits 2 a', '20 visits 3 a']
+  assert.deepEqual(await changes(query, inputs), ['2: 2'])
+})

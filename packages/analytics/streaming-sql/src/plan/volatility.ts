@@ -3,7 +3,7 @@
 import type { Functions } from '../functions/definition.ts'
 import { listNodes } from '../syntax/expression.ts'
 import type { Expression } from '../syntax/expression.ts'
-import type { Computed, FilterStep, ProjectStep } from './plan.ts'
+import type { Computed, FilterStep, ProjectStep, Step } from './plan.ts'
 import { reference } from './scope.ts'
 import type { Planner } from './stage.ts'
 
@@ -20,6 +20,18 @@ export function isVolatile(expression: Expression, functions: Functions): boolea
 export function isVolatileStep(step: FilterStep | ProjectStep, functions: Functions): boolean {
   if (step.kind === 'filter') return isVolatile(step.condition, functions)
   return step.columns.some(({ expression }) => isVolatile(expression, functions))
+}
+
+/** Whether the previous row after a step is computed again, and may then be another. */
+export function hasUnstableOldRows(last: Step, functions: Functions): boolean {
+  let step = last
+  let isUnstable = false
+  while ((step.kind === 'filter' || step.kind === 'project') && step.store === undefined) {
+    isUnstable ||= isVolatileStep(step, functions)
+    step = step.input
+  }
+  const hasOldRows = step.kind !== 'aggregate' || step.window?.emitsFinal !== true
+  return isUnstable && hasOldRows
 }
 
 /** Takes the volatile expressions out of a step, for a projection before it. */

@@ -10,7 +10,7 @@ import { listSteps, PLAN_VERSION, storesComputedRows } from '../plan/plan.ts'
 import type { FilterStep, ProjectStep, QueryPlan, ReadStep } from '../plan/plan.ts'
 import type { RekeyStep, RepartitionStep, Step } from '../plan/plan.ts'
 import { listColumns } from '../plan/scope.ts'
-import { isVolatileStep } from '../plan/volatility.ts'
+import { hasUnstableOldRows } from '../plan/volatility.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Expression } from '../syntax/expression.ts'
 import { withTimeLimit } from '../time-limit.ts'
@@ -130,7 +130,7 @@ class TopologyBuilder {
     const passes = predicate(step, this.#runtime)
     const named = { name: this.#nameOf(step) }
     // A filter tests the old row to see whether it needs a tombstone, and would miss one.
-    if (step.store === undefined && isVolatileStep(step, this.#runtime.functions))
+    if (hasUnstableOldRows(step, this.#runtime.functions))
       return widenedTable(table.mapValues((row) => (passes(row) ? row : null), named))
     return table.filter((_key, row) => passes(row), this.#storeOptions(step) ?? named)
   }

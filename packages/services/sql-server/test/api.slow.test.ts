@@ -108,6 +108,20 @@ test('statements use variables, settings and functions of modules', async () => 
   await assert.rejects(startServer(kafka, module), /Cannot load missing.ts of functions.modules/)
 })
 
+test('LIMIT counts a tombstone only if the client gets it', async () => {
+  await create('STREAM', 'votes', 'k STRING KEY, n INT')
+  await sql.run([1, 1, 2].map((n) => `INSERT INTO votes VALUES ('a', ${n});`).join(''))
+  const ksql = 'SELECT n FROM votes GROUP BY n HAVING COUNT(*) < 2 EMIT CHANGES LIMIT 2;'
+  assert.deepEqual(await sql.rows(ksql), [[1], [2]])
+  const withTombstones = { ...EARLIEST, 'samsa.tombstones': true }
+  assert.deepEqual(await sql.rows(ksql, withTombstones), [[1], { tombstone: [1] }])
+  const { json } = await sql.send('/query', { ksql, streamsProperties: EARLIEST })
+  assert.deepEqual(json.slice(2), [
+    { row: { columns: [1], tombstone: true } },
+    { finalMessage: 'Limit Reached' },
+  ])
+})
+
 test('a stream of inserts acknowledges each row as it comes, up to the first wrong one', async () => {
   await create('STREAM', 'inserts', 'k STRING KEY, n BIGINT')
   const session = connect(sql.url)

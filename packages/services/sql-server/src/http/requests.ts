@@ -3,7 +3,7 @@ import { dictionary, HttpError } from '@samsa/http'
 import { splitStatements, SqlError } from '@samsa/streaming-sql'
 import * as v from 'valibot'
 import { StatementFailure } from '../errors.ts'
-import { readProperties } from '../properties.ts'
+import { flag, readProperties } from '../properties.ts'
 import { Session } from '../session.ts'
 import { startPrint } from '../transient/print.ts'
 import type { PrintResult } from '../transient/print.ts'
@@ -52,10 +52,14 @@ export async function openSession(
   return new Session(call, overrides, variables)
 }
 
-/** The script is one SELECT or PRINT, after any number of SET and DEFINE. */
+/**
+ * The script is one SELECT or PRINT, after any number of SET and DEFINE. With `hidesTombstones`, a
+ * push query has none unless `samsa.tombstones` asks for them.
+ */
 export async function startQuery(
   session: Session,
   script: string,
+  { hidesTombstones = false } = {},
 ): Promise<QueryResult | PrintResult> {
   try {
     const pieces = splitStatements(script)
@@ -66,8 +70,11 @@ export async function startQuery(
       if (statement.kind === 'set' || statement.kind === 'define') session.assign(statement)
       else if (piece !== pieces.at(-1)) break
       else if (statement.kind === 'print') return await startPrint(session, statement)
-      else if (statement.kind === 'query')
-        return await (statement.query.emit ? startPushQuery : startPullQuery)(session, statement)
+      else if (statement.kind === 'query') {
+        if (!statement.query.emit) return await startPullQuery(session, statement)
+        const sendsTombstones = !hidesTombstones || flag(session.properties, 'samsa.tombstones')
+        return await startPushQuery(session, statement, sendsTombstones)
+      }
     }
     throw new SqlError('This endpoint runs one SELECT or PRINT.', {
       suggestion: 'Send other statements to /ksql.',

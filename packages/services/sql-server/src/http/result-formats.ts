@@ -43,15 +43,13 @@ export function objectPrinter(result: QueryResult): (entry: Entry) => string {
 export async function* printResult(
   result: QueryResult,
   format: ResultFormat,
-  showsTombstones: boolean,
 ): AsyncGenerator<{ texts: string[]; isLast?: boolean }> {
   const { query, columns, batches } = result
   const printRow = rowPrinter(result)
   const printPlain = (entry: Entry): string | [] => {
     if ('hint' in entry) return JSON.stringify(entry)
     if (!('row' in entry)) return []
-    if (!entry.isTombstone) return printRow(entry.row)
-    return showsTombstones ? `{"tombstone":${printRow(entry.row)}}` : []
+    return entry.isTombstone ? `{"tombstone":${printRow(entry.row)}}` : printRow(entry.row)
   }
   const print = format === 'objects' ? objectPrinter(result) : printPlain
   const schema = columns.map((column) => `${printField(column)}${column.isKey ? ' KEY' : ''}`)

@@ -11,7 +11,6 @@ import { describeError } from '../errors.ts'
 import { printMetrics } from '../metrics.ts'
 import { localStatuses } from '../persistent/inspection.ts'
 import { readPages } from '../persistent/store-pages.ts'
-import { flag } from '../properties.ts'
 import type { Session } from '../session.ts'
 import { topicNames } from '../statements/listings.ts'
 import { planningContext } from '../statements/planning.ts'
@@ -225,16 +224,17 @@ async function query(
   if (accept?.trim() === 'application/vnd.ksql.v1+protobuf')
     rejectWith(406, 'Rows are only sent as JSON')
   const session = await openSession(call, body)
-  const result = await startQuery(session, scriptOf(body))
-  const reply = (format: ResultFormat, chunks: AsyncIterable<string>): ServerReply => ({
+  const format = choose(acceptedFormat(accept))
+  const hidesTombstones = format !== 'objects'
+  const result = await startQuery(session, scriptOf(body), { hidesTombstones })
+  const reply = (sent: ResultFormat, chunks: AsyncIterable<string>): ServerReply => ({
     status: 200,
-    headers: ['Content-Type', MEDIA_TYPES[format]],
-    body: format === 'lines' ? inFrames(call.request, chunks) : chunks,
+    headers: ['Content-Type', MEDIA_TYPES[sent]],
+    body: sent === 'lines' ? inFrames(call.request, chunks) : chunks,
     onClose: () => result.query.close(),
   })
   if ('lines' in result) return reply('lines', frame(printLines(result), 'lines'))
-  const format = choose(acceptedFormat(accept))
-  const texts = printResult(result, format, flag(session.properties, 'samsa.tombstones'))
+  const texts = printResult(result, format)
   return reply(format, frame(texts, format, format === 'objects' && result.query.kind === 'PUSH'))
 }
 

@@ -45,13 +45,14 @@ const STORE_SETTINGS = {
 export async function startPushQuery(
   session: Session,
   { query: select, text: sql }: StatementOf<'query'>,
+  sendsTombstones: boolean,
 ): Promise<QueryResult> {
   const { context, user } = session
   const planned = await planPushQuery(session, select)
   const rights = planned.sources.map(toRead)
   const query = context.openQueries.open({ kind: 'PUSH', user, sql, rights })
   try {
-    const push = new PushQuery(session, query, planned)
+    const push = new PushQuery(session, query, planned, sendsTombstones)
     await push.open()
     return { query, columns: planned.values, batches: push.run(select.limit ?? Infinity) }
   } catch (error) {
@@ -66,6 +67,7 @@ class PushQuery {
   readonly #planned: PlannedQuery
   readonly #plan: QueryPlan
   readonly #hasState: boolean
+  readonly #sendsTombstones: boolean
   readonly #reader: TopicReader
   readonly #supervisor: QuerySupervisor
   readonly #diagnostics = new Diagnostics()
@@ -76,10 +78,11 @@ class PushQuery {
   #skipped = 0
   #resultBytes = 0
 
-  constructor(session: Session, query: OpenQuery, planned: PlannedQuery) {
+  constructor(session: Session, query: OpenQuery, planned: PlannedQuery, sendsTombstones: boolean) {
     this.#session = session
     this.#query = query
     this.#planned = planned
+    this.#sendsTombstones = sendsTombstones && planned.kind === 'TABLE'
     this.#supervisor = new QuerySupervisor(session.context.settings.memoryMaxBytes)
     this.#plan = { version: PLAN_VERSION, step: planned.step }
     this.#hasState =
@@ -228,8 +231,8 @@ class PushQuery {
   }
 
   #receive({ key, value, window }: ResultRow): void {
-    const { kind, values, keyPositions } = this.#planned
-    if (value === null && kind === 'STREAM') return
+    const { values, keyPositions } = this.#planned
+    if (value === null && !this.#sendsTombstones) return
     const keyOnly = (): Row =>
       values.map(({ name }, index) => {
         if (name === 'WINDOWSTART' || name === 'WINDOWEND')

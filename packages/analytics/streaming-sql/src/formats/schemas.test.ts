@@ -159,6 +159,18 @@ test('columns may be fewer, more or of another type, but a value never changes',
   await assert.rejects(readAs('STATE BOOLEAN'), /expected BOOLEAN, not STRING/)
 })
 
+for (const name of ['AVRO', 'PROTOBUF', 'PROTOBUF_NOSR', 'JSON_SR', 'JSON'] as const)
+  test(`${name}: a string that is not UTF-8 is neither read nor written`, async () => {
+    const [topic, format, columns] = [`text-${name}`, wrapped(name), parseColumns('S STRING')]
+    const bytes = Buffer.from(await write(topic, format, columns, ['\ufffd']))
+    assert.deepEqual(await read(topic, format, columns, bytes), ['\ufffd'])
+    bytes.write('für', bytes.indexOf('\ufffd'), 'latin1')
+    await assert.rejects(read(topic, format, columns, bytes), /UTF-8/)
+    // That is how KAFKA and DELIMITED keep such a byte. JSON has an escape for it.
+    if (!name.startsWith('JSON'))
+      await assert.rejects(write(topic, format, columns, ['\udcfc']), /UTF-8/)
+  })
+
 test('a schema id keeps the case of names, and gives missing fields their defaults', async () => {
   const schemaId = (await writeForeign('by-id', ORDER, { id: 1n })).readInt32BE(1)
   const format = { ...wrapped('AVRO'), schemaId }

@@ -10,6 +10,7 @@ import { jsonWriter } from '../json-writer.ts'
 import { columnReader, columnWriter } from './column-values.ts'
 
 const RAW = { logicalTypes: false, maxElements: MAX_PROCESSED_ELEMENTS }
+const READING = { ...RAW, strictText: true }
 
 /** Returns a decoder whose results are values of `type`. It throws an InvalidValueError. */
 export function payloadReader(writer: Schema, type: SqlType, used?: ReadonlySet<string>): Decoder {
@@ -18,14 +19,14 @@ export function payloadReader(writer: Schema, type: SqlType, used?: ReadonlySet<
     const read = jsonReader(type, { used }, dataTypeOrAny(writer))
     return (bytes, start) => read(bytes, start, bytes.length)
   }
-  const decode = compileDecoder(withNamedBranches(writer), RAW)
+  const decode = compileDecoder(withNamedBranches(writer), READING)
   const read = columnReader(dataTypeOf(writer), type)
   return (bytes, start) => read(decode(bytes, start))
 }
 
 /** Each payload names one of the schema's messages. */
 function messageReader(writer: ProtobufSchema, type: SqlType): Decoder {
-  const decode = compileDecoder(writer, RAW)
+  const decode = compileDecoder(writer, READING)
   const reads = new Map<string | undefined, (plain: unknown) => Value>()
   return (bytes, start, indexes) => {
     const isFirst = (indexes === undefined ? bytes[start] : indexes[0]) === 0

@@ -140,6 +140,16 @@ test('a stream of inserts acknowledges each row as it comes, up to the first wro
   )
 })
 
+test('a stream of inserts ends at a row that is not UTF-8', async () => {
+  await create('STREAM', 'texts', 's STRING')
+  const body = Buffer.concat([
+    Buffer.from('{"target":"texts"}\r\n\r\n{"s":"\ufffd"}\n'),
+    Buffer.from('{"s":"für"}', 'latin1'),
+  ])
+  const response = await fetch(`${sql.url}/inserts-stream`, { method: 'POST', body })
+  assert.match(await response.text(), /^{"status":"ok","seq":0}\n{"status":"error","seq":1,.*UTF-8/)
+})
+
 test('a value that loses digits is reported, and such a key or INSERT is rejected', async () => {
   const columns = 'k TIMESTAMP KEY, t TIMESTAMP, s STRUCT<d DOUBLE, e DOUBLE>'
   await create('STREAM', 'fine', columns, ", KEY_FORMAT='JSON'")

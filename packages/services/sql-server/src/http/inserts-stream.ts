@@ -1,4 +1,5 @@
 // POST /inserts-stream: a line with the target, and then a line of JSON for each row.
+import { isUtf8 } from 'node:buffer'
 import { rejectWith } from '@samsa/http'
 import type { HttpRequest, ServerReply } from '@samsa/http'
 import { unlessAborted } from '@samsa/ports'
@@ -17,12 +18,13 @@ import { Turns } from '../turns.ts'
 import { acceptedFormat, frame, inFrames, MEDIA_TYPES } from './result-formats.ts'
 
 const NEWLINE = 0x0a
+const SPACE = 0x20
 
 export async function insertRows(session: Session, request: HttpRequest): Promise<ServerReply> {
   const { context, user } = session
   const batches = readLines(request.incoming, context.settings.maxRequestBytes)
   const [first = '', ...rows] = (await batches.next()).value ?? []
-  const source = findTarget(session, first)
+  const source = findTarget(session, first.toString())
   const rights = [onTopic('Write', source)]
   const query = context.openQueries.open({ kind: 'INSERTS', user, sql: source.name, rights })
   try {
@@ -48,21 +50,28 @@ export async function insertRows(session: Session, request: HttpRequest): Promis
 async function* readLines(chunks: AsyncIterable<Buffer>, maxBytes: number) {
   let pending: Buffer[] = []
   let pendingBytes = 0
-  const split = (bytes: Buffer[]): string[] =>
-    Buffer.concat(bytes)
-      .toString()
-      .split('\n')
-      .filter((line) => line.trim() !== '')
   for await (const chunk of chunks) {
     const end = chunk.lastIndexOf(NEWLINE) + 1
-    const lines = end === 0 ? [] : split([...pending, chunk.subarray(0, end)])
+    const lines = end === 0 ? [] : splitLines([...pending, chunk.subarray(0, end)])
     if (end > 0) [pending, pendingBytes] = [[], 0]
     pending.push(chunk.subarray(end))
     pendingBytes += chunk.length - end
     if (lines.length > 0) yield lines
     if (pendingBytes > maxBytes) rejectWith(413, `A line has more than ${maxBytes} bytes`)
   }
-  yield split(pending)
+  yield splitLines(pending)
+}
+
+function splitLines(chunks: readonly Buffer[]): Buffer[] {
+  const bytes = Buffer.concat(chunks)
+  const lines: Buffer[] = []
+  for (let start = 0; start < bytes.length;) {
+    const end = bytes.indexOf(NEWLINE, start) + 1 || bytes.length
+    const line = bytes.subarray(start, end)
+    if (line.some((byte) => byte > SPACE)) lines.push(line)
+    start = end
+  }
+  return lines
 }
 
 function findTarget(session: Session, line: string): Source {
@@ -80,12 +89,13 @@ function unquoted(name: string): string | undefined {
   return /^([`"])(.*)\1$/s.exec(name)?.[2]
 }
 
-function recordReader(source: Source, encoder: RowEncoder): (line: string) => EncodedRow {
+function recordReader(source: Source, encoder: RowEncoder): (line: Buffer) => EncodedRow {
   const { keys, kind } = source
   const read = fromJsonValue({ kind: 'STRUCT', fields: [...keys, ...payloadColumns(source)] })
   return (line) => {
     try {
-      const json = parseExactJson(line)
+      if (!isUtf8(line)) throw new TypeError('It is not UTF-8')
+      const json = parseExactJson(line.toString())
       if (!isPlainObject(json)) throw new TypeError('It must be a JSON object')
       const hasQuotes = Object.keys(json).some((name) => unquoted(name) !== undefined)
       const plain = Object.entries(json).map(([name, value]) => [unquoted(name) ?? name, value])
@@ -104,9 +114,9 @@ function recordReader(source: Source, encoder: RowEncoder): (line: string) => En
 async function* acknowledge(
   { context, user }: Session,
   { signal }: OpenQuery,
-  { toRecord, encoder }: { toRecord: (line: string) => EncodedRow; encoder: RowEncoder },
-  first: string[],
-  batches: AsyncIterator<string[], void>,
+  { toRecord, encoder }: { toRecord: (line: Buffer) => EncodedRow; encoder: RowEncoder },
+  first: Buffer[],
+  batches: AsyncIterator<Buffer[], void>,
 ): AsyncGenerator<{ texts: string[] }> {
   const turns = new Turns(context.world.clock)
   let nextSeq = 0
@@ -125,7 +135,7 @@ async function* acknowledge(
     }
   }
   try {
-    for (let lines: string[] | void = first; lines !== undefined;) {
+    for (let lines: Buffer[] | void = first; lines !== undefined;) {
       const rows: EncodedRow[] = []
       let misfit: unknown
       for (const line of lines) {

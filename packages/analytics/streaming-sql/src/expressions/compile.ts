@@ -1,6 +1,6 @@
 // Checks the types of expressions, and compiles them to closures over rows. Compiling throws a
 // SqlError; evaluating throws other errors for bad data.
-import type { Functions, Implementation } from '../functions/definition.ts'
+import type { DoubleSum, Functions, Implementation } from '../functions/definition.ts'
 import { SqlError } from '../sql-error.ts'
 import type { Call, Expression, Literal } from '../syntax/expression.ts'
 import { spend } from '../time-limit.ts'
@@ -43,6 +43,7 @@ export interface CompiledAggregate {
   /** On tables, an aggregate needs this or `subtract`. */
   readonly extreme?: 'least' | 'greatest'
   readonly subtract?: (state: Value, row: Row) => Value
+  readonly doubleSum?: DoubleSum
   readonly merge: (left: Value, right: Value) => Value
   readonly result: (state: Value) => Value
 }

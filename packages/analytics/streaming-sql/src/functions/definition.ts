@@ -52,6 +52,13 @@ export interface TableFunction extends Described {
   >
 }
 
+/** Where the state of an aggregate has a sum of doubles. */
+export interface DoubleSum {
+  /** Returns undefined if the state is known to have no values. */
+  get(state: Value): number | undefined
+  set(state: Value, sum: number): Value
+}
+
 /** The steps of an aggregate. They return a new state, and never change the one that they get. */
 export interface Aggregation {
   /** Replaces the result type of the signature. */
@@ -64,6 +71,8 @@ export interface Aggregation {
   readonly subtract?: Implementation
   /** Its state is this one of its values. */
   readonly extreme?: 'least' | 'greatest'
+  /** On tables, this sum is kept exact. */
+  readonly doubleSum?: DoubleSum
   /** Joins the states of two sessions. */
   readonly merge: Implementation
   readonly result: Implementation

@@ -5,6 +5,7 @@ import type { AggregateStep } from '../plan/plan.ts'
 import { withTimeLimit } from '../time-limit.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
+import { EXACT_SUM, withExactSums } from './exact-sums.ts'
 import { trackExtreme } from './extremes.ts'
 import type { Update, ValueCounts } from './extremes.ts'
 import { failure, reporting } from './row-functions.ts'
@@ -12,7 +13,7 @@ import type { Evaluation } from './row-functions.ts'
 import { isWindowed, keyRow, shapeOf } from './shape.ts'
 import type { Key } from './shape.ts'
 
-/** All aggregates of a step as one. Its state is a row with the state of each. */
+/** All aggregates of a step as one. Its state is a row with the state of each, and any exact sums. */
 export interface Fold {
   readonly types: readonly SqlType[]
   /** Whether it has MIN or MAX, which need `ValueCounts` to subtract. */
@@ -27,7 +28,7 @@ export interface Fold {
 }
 
 export function compileFold(step: AggregateStep, runtime: Evaluation, counts?: ValueCounts): Fold {
-  const { columns } = shapeOf(step.input, runtime.functions)
+  const { columns, isTable } = shapeOf(step.input, runtime.functions)
   const parts = step.calls.map(({ expression }) => ({
     call: expression,
     ...compileAggregate(expression, columns, runtime.functions, {
@@ -59,13 +60,15 @@ export function compileFold(step: AggregateStep, runtime: Evaluation, counts?: V
       )
   const initial = parts.map((part) => part.initial)
   const types = parts.map(({ stateType }) => stateType)
+  const sums = parts.map(({ doubleSum }) => (isTable ? doubleSum : undefined))
+  const exactTypes = sums.flatMap((sum) => (sum ? [EXACT_SUM] : []))
   return {
     types,
     hasExtremes: parts.some(({ extreme }) => extreme !== undefined),
-    serde: internalSerde(types),
+    serde: internalSerde([...types, ...exactTypes]),
     initial: () => initial,
-    add: update('add'),
-    subtract: update('subtract'),
+    add: withExactSums(update('add'), 1, sums),
+    subtract: withExactSums(update('subtract'), -1, sums),
     merge: (_key, earlier, later) =>
       parts.map((part, index) => part.merge(earlier[index] ?? null, later[index] ?? null)),
     result(state, key) {

@@ -8,7 +8,7 @@ import { addLongs, subtractLongs } from '../../types/long.ts'
 import { BIGINT, DOUBLE, printType } from '../../types/sql-type.ts'
 import type { SqlType } from '../../types/sql-type.ts'
 import type { Long, Row, Value } from '../../types/value.ts'
-import type { AggregateFunction, Aggregation, CallSite } from '../definition.ts'
+import type { AggregateFunction, Aggregation, CallSite, DoubleSum } from '../definition.ts'
 
 interface Adder {
   readonly zero: Value
@@ -60,9 +60,18 @@ const count = (): Aggregation => ({
   result: same,
 })
 
+const SUM_ALONE: DoubleSum = { get: (total: number) => total, set: (_state, total) => total }
+
+const SUM_WITH_COUNT: DoubleSum = {
+  get: ([total, rows]: [number, number]) => (rows === 0 ? undefined : total),
+  set: ([, rows]: [number, number], total) => [total, rows],
+}
+
 function sum(type: SqlType): Aggregation {
   const { zero, add, subtract } = adder(type)
   const steps = { type, initial: zero, add, subtract, merge: add }
+  if (type.kind === 'DOUBLE')
+    return { ...steps, stateType: type, result: same, doubleSum: SUM_ALONE }
   if (type.kind !== 'DECIMAL') return { ...steps, stateType: type, result: same }
   // The state stays right while the sum is too large for its type, since it may shrink again.
   return { ...steps, stateType: exactSumType(type), result: (total: Decimal) => total.fit(type) }
@@ -90,6 +99,7 @@ function average({ types: [type = DOUBLE] }: CallSite): Aggregation {
   return {
     stateType: { kind: 'STRUCT', fields },
     initial: [zero, 0],
+    ...(type.kind === 'DOUBLE' && { doubleSum: SUM_WITH_COUNT }),
     add: ([total, rows]: State, value: Value) => [add(total, term(value)), rows + 1],
     subtract: ([total, rows]: State, value: Value) =>
       rows === 1 ? [zero, 0] : [subtract(total, term(value)), rows - 1],

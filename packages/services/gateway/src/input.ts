@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer'
 import { HttpError, plainObject, rejectWith, validate } from '@samsa/http'
 import type { Problem } from '@samsa/http'
 import { messageOf } from '@samsa/stdx'
-import { parseJsonDigits, rawJson, reviveNumbers } from '@samsa/values'
+import { parseJsonDigits, reviveNumbers } from '@samsa/values'
 import * as v from 'valibot'
 
 export function invalidInput({ message }: Problem): HttpError {
@@ -35,23 +35,6 @@ export function parseMessage(text: string): unknown {
     return parseJsonDigits(text)
   } catch (error) {
     return rejectWith(400, `The message is not JSON: ${messageOf(error)}`)
-  }
-}
-
-/** All but plain integers. It can also match within a string. */
-const SPELLED_NUMBER = /[\s:,[](-?\d+[.eE][\d.eE+-]+|-0)(?=[\s,\]}])/g
-
-/**
- * A valid message with numbers that are printed as they were written. Undefined if those of
- * `parseMessage` are too.
- */
-export function parseAsSpelled(text: string): unknown {
-  if (text.matchAll(SPELLED_NUMBER).every(([, source]) => String(Number(source)) === source))
-    return undefined
-  try {
-    return reviveNumbers(text, rawJson)
-  } catch {
-    return rejectWith(400, 'The message is nested too deeply')
   }
 }
 

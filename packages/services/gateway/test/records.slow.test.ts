@@ -271,6 +271,44 @@ describe('records', () => {
     )
   })
 
+  test('the format json keeps the order of names, on which the partition of a key depends', async () => {
+    await kafka.createTopic('ordered')
+    const json = '{"shop":"a","20":[{"2":true,"1":null}],"3":"é"}'
+    const body = `{"key":${json.replace('é', '\\u00e9')},"value": ${json.replaceAll(',', ',\n')}}`
+    await web.send('/topics/ordered/records?keyFormat=json&valueFormat=json', body)
+    await web.send('/topics/ordered/records?keyFormat=json&valueFormat=json', { value: null })
+    const [record, tombstone] = await kafka.records('ordered')
+    assert.deepEqual([String(record?.key), String(record?.value)], [json, json])
+    assert.deepEqual([tombstone?.key, tombstone?.value], [null, null])
+  })
+
+  test('a number in a header keeps its digits', async () => {
+    await kafka.createTopic('versions')
+    await web.send(
+      '/topics/versions/records',
+      '{"value":"","headers":{"version":1.10,"time":1798224000.123456789}}',
+    )
+    using stream = await web.events('/topics/versions/events?from=earliest')
+    await stream.next()
+    assert.deepEqual((await stream.next()).data.headers, {
+      version: '1.10',
+      time: '1798224000.123456789',
+    })
+  })
+
+  test('half of a surrogate pair is rejected, and not replaced', async () => {
+    await kafka.createTopic('halves')
+    const half = '😀'.slice(0, 1)
+    for (const record of [
+      { value: half },
+      { value: '', key: half },
+      { value: '', headers: { name: half } },
+      { value: '', headers: { [half]: '' } },
+    ])
+      assert.match(await web.send('/topics/halves/records', record), /^400 .*surrogate pair/)
+    assert.deepEqual(await kafka.records('halves'), [])
+  })
+
   test('values are written and read with the schemas of the registry', async () => {
     await kafka.createTopic('typed')
     const schema = JSON.stringify({

@@ -101,18 +101,18 @@ function printHeaders({ headers }: BoundedRecord): string {
   return `"headers":${JSON.stringify(Object.fromEntries(entries))}`
 }
 
+/** For the format `json`, `given` is the JSON as text. */
 export function bytesIn(
   name: string,
   given: unknown,
   format: Exclude<Format, 'auto' | 'schema'>,
 ): Buffer {
-  if (format === 'json') return Buffer.from(jsonText(name, given))
   if (typeof given !== 'string')
     rejectWith(
       400,
       `${name} must be a string in the format ${format}. For other types use the format json`,
     )
-  if (format === 'text') return Buffer.from(given)
+  if (format !== 'base64') return Buffer.from(wellFormed(name, given))
   const bytes = Buffer.from(given, 'base64')
   // Node skips what it cannot read.
   return bytes.toString('base64') === given.padEnd(Math.ceil(given.length / 4) * 4, '=')
@@ -120,11 +120,9 @@ export function bytesIn(
     : rejectWith(400, `${name} is not base64`)
 }
 
-function jsonText(name: string, given: unknown): string {
-  try {
-    return printJson(given)
-  } catch (error) {
-    if (error instanceof RangeError) rejectWith(400, `${name} is nested too deeply`)
-    throw error
-  }
+/** Node would write U+FFFD instead. Cutting a string within an emoji causes this. */
+export function wellFormed(name: string, text: string): string {
+  return text.isWellFormed()
+    ? text
+    : rejectWith(400, `${name} has half of a surrogate pair, which UTF-8 lacks`)
 }

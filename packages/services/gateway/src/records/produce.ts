@@ -10,9 +10,10 @@ import type { Grant } from '../access/session.ts'
 import type { Context } from '../context.ts'
 import { toHttpError } from '../errors.ts'
 import { freshTopic } from '../fresh-topic.ts'
-import { parseAsSpelled, wholeNumber } from '../input.ts'
-import { bytesIn } from './formats.ts'
+import { wholeNumber } from '../input.ts'
+import { bytesIn, wellFormed } from './formats.ts'
 import type { Format, Part, formatOptions } from './formats.ts'
+import { memberOf, parseSpelled, printSpelled } from './spelling.ts'
 
 const HEADER = 'The value of a header is a string, a number, null or { "base64": "…" }'
 const headerValue = v.union(
@@ -92,20 +93,34 @@ export async function produce(
   )
 }
 
-/** The format `json` keeps a number such as 2.0, which other languages do not read like 2. */
+/** Replaces the parts in the format `json`, and the numbers in headers, by their text. */
 function withSpelling(
   records: readonly GivenRecord[],
   text: string,
   { keyFormat, valueFormat }: Parsed<typeof formatOptions>,
 ): readonly GivenRecord[] {
-  const message = keyFormat === 'json' || valueFormat === 'json' ? parseAsSpelled(text) : undefined
-  if (message === undefined) return records
-  const spelled = [message].flat() as Partial<Record<Part, unknown>>[]
-  return records.map((record, index) => ({
-    ...record,
-    ...(keyFormat === 'json' && { key: spelled[index]?.key }),
-    ...(valueFormat === 'json' && { value: spelled[index]?.value }),
-  }))
+  const hasNumbers = ({ headers = {} }: GivenRecord): boolean =>
+    Object.values(headers).some((value) => typeof value === 'number')
+  const usesJson = keyFormat === 'json' || valueFormat === 'json'
+  if (!usesJson && !records.some(hasNumbers)) return records
+  const spelled = parseSpelled(text)
+  return records.map((record, index) => {
+    const printPart = (part: Part): string | null => {
+      const node = memberOf(spelled[index], part)
+      return node === null ? null : printSpelled(node)
+    }
+    const printHeader = (name: string): string =>
+      printSpelled(memberOf(memberOf(spelled[index], 'headers'), name))
+    const headers = Object.entries(record.headers ?? {}).map(
+      ([name, value]) => [name, typeof value === 'number' ? printHeader(name) : value] as const,
+    )
+    return {
+      ...record,
+      headers: Object.fromEntries(headers),
+      ...(keyFormat === 'json' && { key: printPart('key') }),
+      ...(valueFormat === 'json' && { value: printPart('value') }),
+    }
+  })
 }
 
 const closings = new WeakMap<Duplex, AbortSignal>()
@@ -161,8 +176,9 @@ function buildRecord(
 }
 
 function buildHeader([key, value]: [string, v.InferOutput<typeof headerValue>]): OutgoingHeader {
-  if (value === null || typeof value === 'string') return { key, value }
-  if (typeof value !== 'object') return { key, value: String(value) }
+  wellFormed('The name of a header', key)
+  if (value === null) return { key, value }
+  if (typeof value !== 'object') return { key, value: wellFormed('A header', String(value)) }
   return { key, value: bytesIn('A header', value.base64, 'base64') }
 }
 

@@ -76,6 +76,8 @@ export interface Alert {
   readonly recoveredAtMs: number | null
   /** Set at the end, if records were deleted that the group had not read. */
   readonly hasLostRecords?: boolean
+  /** Set at the end otherwise, if the group or its offsets in a topic are gone. */
+  readonly hasLostOffsets?: boolean
   readonly isSilenced: boolean
 }
 

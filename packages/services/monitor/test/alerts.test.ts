@@ -132,6 +132,24 @@ for (const what of ['records', 'topic'])
       assert.match(text, /mailing has recovered/)
     }))
 
+test('a group that loses its offsets has not recovered', () =>
+  Shop.run(async (shop) => {
+    await shop.produce(10)
+    await shop.commit({ billing: 3, mailing: 3, packing: 3 })
+    const monitor = await shop.monitor(config)
+    await shop.pause(6000)
+    takeTexts(shop)
+    await shop.admin.deleteConsumerGroups(['billing'])
+    await shop.admin.deleteConsumerGroupOffsets('mailing', [{ topic: 'orders', partition: 0 }])
+    await shop.commit({ packing: 10 })
+    await shop.pause(3000)
+    const text = takeTexts(shop).join()
+    assert.match(text, /billing has ended, because the monitor no longer finds its offsets/)
+    assert.match(text, /mailing has ended, because the monitor no longer finds its offsets/)
+    assert.match(text, /packing has recovered/)
+    assert.equal(monitor.alerts().filter((alert) => alert.hasLostOffsets === true).length, 2)
+  }))
+
 test('a restart does not end an alert about a partition without a commit', () =>
   Shop.run(async (shop) => {
     await shop.produce(5)

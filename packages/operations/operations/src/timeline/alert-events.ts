@@ -11,6 +11,7 @@ export interface TimelineAlert {
   readonly startedAtMs: number
   readonly recoveredAtMs: number | null
   readonly hasLostRecords?: boolean
+  readonly hasLostOffsets?: boolean
 }
 
 /** Returns a function that reads the alerts in a monitor's topic. That needs Read on the topic. */
@@ -41,19 +42,23 @@ export function alertEvents(alert: TimelineAlert): ClusterEvent[] {
     group,
   }
   if (recoveredAtMs === null) return [began]
-  const isLoss = alert.hasLostRecords === true
-  const summary = isLoss
-    ? 'The alert ended, but records were deleted before the group read them.'
-    : 'The group recovered.'
+  const loss = describeLoss(alert)
   return [
     began,
     {
       id: `recovery-${id}`,
       timeMs: recoveredAtMs,
       kind: 'alert',
-      severity: isLoss ? 'warning' : 'note',
-      summary,
+      severity: loss === undefined ? 'note' : 'warning',
+      summary: loss ?? 'The group recovered.',
       group,
     },
   ]
+}
+
+function describeLoss({ hasLostRecords, hasLostOffsets }: TimelineAlert): string | undefined {
+  if (hasLostOffsets === true) return 'The alert ended, because the offsets of the group are gone.'
+  return hasLostRecords === true
+    ? 'The alert ended, but records were deleted before the group read them.'
+    : undefined
 }

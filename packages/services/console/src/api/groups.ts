@@ -138,6 +138,7 @@ export interface Alert {
   sinceMs: number
   recoveredAtMs: number | null
   hasLostRecords: boolean
+  hasLostOffsets: boolean
   isSilenced: boolean
 }
 

@@ -18,13 +18,14 @@ export const alertOperations: Operations<'alerts' | 'silence' | 'endSilence'> = 
       const maySee = await groupFilter(call)
       const isVisible = ({ group }: { group: string }): boolean => maySee(group)
       const alerts = alertsFor(call, await visibleTopics(call)).map(
-        ({ id, groupId, reason, startedAtMs, recoveredAtMs, hasLostRecords, isSilenced }) => ({
+        ({ id, groupId, reason, startedAtMs, recoveredAtMs, isSilenced, ...ending }) => ({
           id,
           group: groupId,
           text: reason,
           sinceMs: startedAtMs,
           recoveredAtMs,
-          hasLostRecords: hasLostRecords === true,
+          hasLostRecords: ending.hasLostRecords === true,
+          hasLostOffsets: ending.hasLostOffsets === true,
           isSilenced,
         }),
       )

@@ -74,8 +74,9 @@ async function mail(
   })
 }
 
-function stateText({ severity, recoveredAtMs, hasLostRecords }: Incident): string {
+function stateText({ severity, recoveredAtMs, hasLostRecords, hasLostOffsets }: Incident): string {
   if (recoveredAtMs === null) return severity
+  if (hasLostOffsets === true) return 'Offsets gone for'
   return hasLostRecords === true ? 'Records lost for' : 'Recovered'
 }
 
@@ -85,6 +86,8 @@ function formatAlerts(clusterName: string, alerts: readonly Incident[]): string 
 
 function alertText(alert: Incident): string {
   if (alert.recoveredAtMs === null) return `${alert.severity}: ${alert.reason} ${alert.advice}`
+  if (alert.hasLostOffsets === true)
+    return `The alert for the group ${alert.groupId} has ended, because the monitor no longer finds its offsets. If they have expired or were deleted, its consumers will start at auto.offset.reset.`
   return alert.hasLostRecords === true
     ? `The alert for the group ${alert.groupId} has ended, but records were deleted before it read them. Check its consumers, and the retention of its topics.`
     : `The group ${alert.groupId} has recovered.`

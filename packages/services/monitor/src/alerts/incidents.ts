@@ -18,6 +18,8 @@ export class Incidents {
   readonly #settings: Settings
   readonly #lostAtMs: (groupId: string) => number | undefined
   #troubleSinceMs = new Map<string, number>()
+  /** By group with an open incident: its topics when it was last in trouble. */
+  readonly #topics = new Map<string, readonly string[]>()
   #firstUpdateAtMs: number | undefined
   /** By group, for the incidents of an earlier monitor that are not confirmed: its first lag. */
   readonly #inheritedLags = new Map<string, number | undefined>()
@@ -59,10 +61,12 @@ export class Incidents {
     for (const [groupId, sinceMs] of this.#troubleSinceMs) {
       const startedAtMs = (known.get(groupId) ?? this.open.get(groupId))?.startedAtMs ?? sinceMs
       if (nowMs - startedAtMs < alertDelayMs) continue
+      const report = reportOf(groupId)
+      this.#topics.set(groupId, report.topics)
       this.open.set(groupId, {
         id: `${groupId}@${startedAtMs}`,
         groupId,
-        ...explain(reportOf(groupId)),
+        ...explain(report),
         startedAtMs,
         recoveredAtMs: null,
       })
@@ -72,16 +76,28 @@ export class Incidents {
     if (nowMs - this.#firstUpdateAtMs < alertDelayMs) return
     for (const [groupId, incident] of this.open) {
       if (this.#troubleSinceMs.has(groupId)) continue
-      const isRead = groups.some((group) => group.groupId === groupId)
+      const summary = groups.find((group) => group.groupId === groupId)
+      const isRead = summary !== undefined
       if (isRead && this.#inheritedLags.has(groupId)) continue
       // A group that has not been read yet has not recovered.
       if (!hasAllGroups && !isRead) continue
       this.open.delete(groupId)
       this.#inheritedLags.delete(groupId)
-      const hasLostRecords = (this.#lostAtMs(groupId) ?? -Infinity) >= incident.startedAtMs
-      const ended = { ...incident, recoveredAtMs: nowMs, ...(hasLostRecords && { hasLostRecords }) }
+      const ended = { ...incident, recoveredAtMs: nowMs, ...this.#findLoss(incident, summary) }
+      this.#topics.delete(groupId)
       if (this.recovered.push(ended) > MAX_RECOVERED) this.recovered.shift()
     }
+  }
+
+  /** Why the end of an incident is no recovery. The offsets of a group that has stopped expire. */
+  #findLoss(
+    { groupId, startedAtMs }: Incident,
+    summary: GroupSummary | undefined,
+  ): Partial<Incident> {
+    if ((this.#lostAtMs(groupId) ?? -Infinity) >= startedAtMs) return { hasLostRecords: true }
+    const [before, now] = [this.#topics.get(groupId) ?? [], summary?.topics ?? []]
+    const isGone = now.length === 0 || before.some((topic) => !now.includes(topic))
+    return isGone ? { hasLostOffsets: true } : {}
   }
 
   /** A window can take minutes to fill. Until then, only a smaller lag is a recovery. */

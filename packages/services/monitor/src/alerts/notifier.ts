@@ -79,10 +79,11 @@ export class Notifier {
       )
     }
     const recovered = this.sent.filter(({ id, groupId }) => incidents.open.get(groupId)?.id !== id)
-    const lossOf = ({ id }: Incident) =>
-      incidents.recovered.some((ended) => ended.id === id && ended.hasLostRecords === true)
-        ? { hasLostRecords: true }
-        : {}
+    const lossOf = ({ id }: Incident): Partial<Incident> => {
+      const ended = incidents.recovered.find((incident) => incident.id === id)
+      if (ended?.hasLostRecords === true) return { hasLostRecords: true }
+      return ended?.hasLostOffsets === true ? { hasLostOffsets: true } : {}
+    }
     return [
       ...recovered.map((incident) => ({ ...incident, recoveredAtMs: nowMs, ...lossOf(incident) })),
       ...incidents.open

@@ -58,8 +58,9 @@ export function AlertsPage() {
   )
 }
 
-function stateOf({ recoveredAtMs, sinceMs, hasLostRecords, isSilenced }: Alert) {
+function stateOf({ recoveredAtMs, sinceMs, hasLostRecords, hasLostOffsets, isSilenced }: Alert) {
   if (hasLostRecords) return <Badge tone="warning">Ended, unread records deleted</Badge>
+  if (hasLostOffsets) return <Badge tone="warning">Ended, offsets gone</Badge>
   if (recoveredAtMs !== null)
     return <Badge tone="good">Recovered after {duration(recoveredAtMs - sinceMs)}</Badge>
   return isSilenced ? <Badge>Silenced</Badge> : <Badge tone="critical">Open</Badge>

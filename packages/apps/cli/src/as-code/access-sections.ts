@@ -53,7 +53,7 @@ export function readAcls(entry: YamlValue): AclResource[] {
     'patternType',
   ])
   const permissions = (['ALLOW', 'DENY'] as const).flatMap((permissionType) => {
-    const operations = (permissionType === 'ALLOW' ? fields.allow : fields.deny)?.items() ?? []
+    const operations = (permissionType === 'ALLOW' ? fields.allow : fields.deny)?.givenItems() ?? []
     return operations.map((operation) => ({
       permissionType,
       operation: operation.oneOf(ACL_OPERATIONS),
@@ -67,7 +67,7 @@ export function readAcls(entry: YamlValue): AclResource[] {
       : { resourceName: name.text(), patternType }
   }
   const patterns = RESOURCE_KEYS.flatMap((key) =>
-    (fields[key]?.items() ?? []).map((name) => ({
+    (fields[key]?.givenItems() ?? []).map((name) => ({
       resourceType: RESOURCE_TYPES[key],
       ...patternOf(name),
     })),

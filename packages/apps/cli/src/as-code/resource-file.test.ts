@@ -78,3 +78,21 @@ test('the host of an ACL is one that clients can have', () => {
   assert.equal(withHost('fd00::1'), 'fd00:0:0:0:0:0:0:1')
   for (const host of ['localhost', '10.0.0.0/33']) assert.throws(() => withHost(host), /IP address/)
 })
+
+test('a list that was left blank is an error, and removes no ACL or user', () => {
+  const text = `owner: o
+users:
+  ann: { mechanisms: }
+  bob: { mechanisms: [] }
+acls:
+  - { principal: ann, allow: read, deny: , topic: a }
+  - { principal: ann, deny: read, topic: , group: a }`
+  const expected = [
+    'f:3: mechanisms has no value',
+    'f:4: a user needs a mechanism',
+    'f:6: deny has no value',
+    'f:7: topic has no value',
+  ]
+  assert.throws(() => read(text), { message: expected.join('\n') })
+  assert.deepEqual(read('owner: o\nacls:\nquotas:').acls, [])
+})

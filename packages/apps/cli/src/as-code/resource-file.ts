@@ -183,9 +183,10 @@ function readUser(entry: YamlValue, context: FileContext): UserResource[] {
     iterations: iterations?.integer(),
     password: password && resolveSecret(password, context),
   }
-  const all = mechanisms?.items().map((item) => item.oneOf(['SCRAM-SHA-256', 'SCRAM-SHA-512'])) ?? [
-    'SCRAM-SHA-512' as const,
-  ]
+  const all = mechanisms
+    ?.givenItems()
+    .map((item) => item.oneOf(['SCRAM-SHA-256', 'SCRAM-SHA-512'])) ?? ['SCRAM-SHA-512' as const]
+  if (all.length === 0) entry.fail('a user needs a mechanism')
   return all.map((mechanism) => ({ ...user, mechanism }))
 }
 

@@ -133,6 +133,11 @@ export class YamlValue {
     )
   }
 
+  /** Like `items`, but a blank is an error. A template leaves one for a variable that is not set. */
+  givenItems(): YamlValue[] {
+    return this.#isEmpty() ? this.fail(`${this.name} has no value`) : this.items()
+  }
+
   /** The values of a map, with those that it merges by `<<`. */
   entries(depth = 0): YamlValue[] {
     if (this.#isEmpty()) return []

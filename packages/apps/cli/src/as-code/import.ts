@@ -68,7 +68,13 @@ export async function importCommand(
   })
   const variables: string[] = []
   const secret = (name: string): { env: string } => {
-    const env = name.toUpperCase().replace(/[^A-Z\d]+/g, '_')
+    const stem = name
+      .toUpperCase()
+      .replace(/[^A-Z\d]+/g, '_')
+      .replace(/^\d/, '_$&')
+    let env = stem
+    // Names such as a-b and a.b have the same stem, and must not get the same secret.
+    for (let number = 2; variables.includes(env); number++) env = `${stem}_${number}`
     variables.push(env)
     return { env }
   }

@@ -245,6 +245,32 @@ test('a DENY exists before and after the ALLOW that it limits', async () => {
   assert.match(await apply({ owner: 'h' }), /^- delete acl ALLOW.*\n- delete acl DENY/)
 })
 
+test('an ACL without a name and a DENY that matches nothing are problems of the plan', async () => {
+  const deny = {
+    principal: 'User:eve',
+    host: '*',
+    permissionType: 'DENY',
+    operation: 'READ',
+    resourceType: 'TOPIC',
+    patternType: 'PREFIXED',
+    resourceName: 'pay.',
+  } as const
+  for (const [wrong, expected] of [
+    [{ resourceName: '' }, /needs a name/],
+    [{ resourceName: 'pay.*' }, /denies nothing/],
+    [{ resourceName: '*' }, /denies nothing/],
+    [{ resourceName: 'a,b', patternType: 'LITERAL' }, /denies nothing/],
+    [{ host: 'laptop.example' }, /matches no client/],
+  ] as const)
+    assert.match(await plan({ owner: 'void', acls: [{ ...deny, ...wrong }] }), expected)
+  const all = { ...deny, resourceName: '*', patternType: 'LITERAL' } as const
+  const stored = { ...deny, resourceName: 'old.*' }
+  await admin.createAcls([stored])
+  assert.doesNotMatch(await apply({ owner: 'void', acls: [deny, all, stored] }), /invalid/)
+  await apply({ owner: 'void' })
+  await admin.deleteAcls([stored])
+})
+
 test('the rejection of a secret does not quote it', async () => {
   const config = {
     type: 'BROKER',

@@ -136,6 +136,17 @@ test('topics and users', async (t) => {
     assert.deepEqual([await readAcls('User:ann'), await hasPassword()], [[], false])
   })
 
+  await t.test('the host of an ACL is one that clients can have', async () => {
+    const denying = (host: string) => ({
+      authorization: { acls: [{ ...readOrders, type: 'deny', host }] },
+    })
+    await user('dee', denying('fd00::1'))
+    await assert.rejects(user('dee', denying('laptop.example')), /matches no client/)
+    assert.deepEqual(await readAcls('User:dee'), [
+      'DENY READ TOPIC LITERAL orders fd00:0:0:0:0:0:0:1',
+    ])
+  })
+
   await t.test('a password from a Secret must be there', async () => {
     const password = { valueFrom: { secretKeyRef: { name: 'given', key: 'word' } } }
     server.set('Secret', 'given', { data: { word: '' } })

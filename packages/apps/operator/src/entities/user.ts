@@ -1,3 +1,4 @@
+import { aclHost } from '@samsa/auth'
 import type { AclResource } from '@samsa/resources'
 import { readCa, trustedBy } from '../kafka/authority.ts'
 import { renewed } from '../kafka/certificates.ts'
@@ -162,7 +163,7 @@ function buildAcls(principal: string, { resource, operations, host, type }: Rule
   const constant = (name: string): string => snakeCase(name).toUpperCase()
   const rule = {
     principal,
-    host,
+    host: aclHost(host) ?? host,
     permissionType: constant(type),
     resourceType: constant(resource.type),
     resourceName: resource.name ?? 'kafka-cluster',

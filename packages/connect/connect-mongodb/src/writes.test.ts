@@ -149,6 +149,8 @@ test('what is not a document is an error of its record', () => {
     { a: { $numberInt: '3000000000' } },
     { a: { $numberLong: String(2n ** 63n) } },
     { a: { $numberDouble: 'x' } },
+    { a: { $binary: { base64: 'hello world', subType: '00' } } },
+    { a: { $binary: { base64: 'AQ==', subType: 'text' } } },
     `${'{"a":'.repeat(190)}1${'}'.repeat(190)}`,
   ])
     assert.throws(() => writes({}, value), DataError)

@@ -13,6 +13,18 @@ export function asBuffer(bytes: Uint8Array): Buffer {
     : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
 }
 
+/**
+ * Reads base64 in either alphabet of RFC 4648, with or without padding and line breaks. Undefined
+ * for any text that no encoder writes, of which `Buffer.from` would silently drop a part.
+ */
+export function parseBase64(text: string): Buffer | undefined {
+  const bytes = Buffer.from(text, 'base64')
+  const written = bytes.toString('base64')
+  if (text === written) return bytes
+  const given = text.replaceAll(/\r?\n/g, '').replaceAll('-', '+').replaceAll('_', '/')
+  return given === written || given === written.replace(/==?$/, '') ? bytes : undefined
+}
+
 /** Four bytes, big-endian. */
 export function int32Bytes(value: number): Buffer {
   const bytes = Buffer.allocUnsafe(4)

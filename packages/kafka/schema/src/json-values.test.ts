@@ -32,6 +32,28 @@ test('an error has the path of its member', () => {
   assert.throws(() => roundTrip(schema, '{"a":["","?"]}'), /\$\.a\[1\]: bytes must be/)
 })
 
+test('text is not taken for the base64 of other bytes', () => {
+  for (const text of ['hello world', 'a b c d', 'hello', 'secret', 'YQ=', 'YWJj='])
+    assert.throws(() => roundTrip(avro('bytes'), JSON.stringify(text)), /as base64/, text)
+  for (const text of ['+/8=', '-_8', '+/\r\n8=\n'])
+    assert.equal(roundTrip(avro('bytes'), JSON.stringify(text)), '"+/8="')
+})
+
+test('a timestamp does not lose a fraction', () => {
+  const schema = avro({ type: 'long', logicalType: 'timestamp-millis' })
+  assert.equal(roundTrip(schema, '1'), '"1970-01-01T00:00:00.001Z"')
+  assert.throws(() => roundTrip(schema, '1.5'), /whole number of milliseconds/)
+})
+
+test('two keys of a map do not become one number', () => {
+  const text = 'syntax = "proto3"; message Counts { map<int32, string> names = 1; }'
+  const schema = parseSchema({ type: 'PROTOBUF', text })
+  const distinct = '{"names":{"0":"a","10":"b","-1":"c"}}'
+  assert.equal(roundTrip(schema, distinct), distinct)
+  for (const names of ['{"1":"a","01":"b"}', '{"0":"a","-0":"b"}'])
+    assert.throws(() => roundTrip(schema, `{"names":${names}}`), /names/)
+})
+
 test('digits are not taken for base64', () => {
   const decimal = {
     type: 'string',

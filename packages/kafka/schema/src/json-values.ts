@@ -1,7 +1,7 @@
 // The reverse of `printJson`: strings become bytes, Dates and numbers where the schema expects
 // them. The encoder checks the result.
 import { fail } from '@samsa/values/errors'
-import { isPlainObject } from '@samsa/stdx'
+import { isPlainObject, parseBase64 } from '@samsa/stdx'
 import { logicalTypeOf, mapMembers, valueMapper } from '@samsa/values/types'
 import type { DataType } from '@samsa/values/types'
 import { unwrapOptional } from './avro/types.ts'
@@ -63,7 +63,8 @@ export function avroValue(type: AvroType, json: unknown, digits?: string): unkno
   if (parseTime !== undefined) return parseTime(json)
   if (logical !== undefined) {
     const isEpochMs = typeof json === 'number' && type.kind === 'long' && logical === 'Date'
-    return isEpochMs ? new Date(json) : json
+    if (!isEpochMs) return json
+    return Number.isInteger(json) ? new Date(json) : fail('expected a whole number of milliseconds')
   }
   if (type.kind === 'array' && Array.isArray(json))
     return mapMembers(json, (item, kept) => avroValue(type.items, item, kept))
@@ -153,12 +154,6 @@ function scalar(kind: string, json: unknown): unknown {
     return typeof json === 'bigint' || isNamed ? Number(json) : json
   }
   const isBinary = kind === 'bytes' || kind === 'fixed'
-  return typeof json === 'string' && isBinary ? bytesOf(json) : json
-}
-
-function bytesOf(base64: string): Buffer {
-  const text = base64.replace(/\s/g, '')
-  return /^[\w+/-]*={0,2}$/.test(text)
-    ? Buffer.from(text, 'base64')
-    : fail('bytes must be given as base64')
+  if (typeof json !== 'string' || !isBinary) return json
+  return parseBase64(json) ?? fail('bytes must be given as base64')
 }

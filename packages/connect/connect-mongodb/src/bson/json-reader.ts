@@ -1,6 +1,6 @@
 // Reads all forms of extended JSON. Like MongoDB's Java driver, it also takes what people write in
 // its shell: single quotes, names without quotes, /patterns/, and ObjectId(…) or ISODate(…).
-import { ownValue, unlessThrown } from '@samsa/stdx'
+import { ownValue, parseBase64, unlessThrown } from '@samsa/stdx'
 import { JsonNumber, parseJsonNode } from '@samsa/values/json'
 import type { JsonNode } from '@samsa/values/json'
 import { isDocument, isTagged, valueAt } from './values.ts'
@@ -132,7 +132,9 @@ export function interpret(document: Document): Bson {
       const [data, subtype] = isDocument(value)
         ? [text(name, 'base64'), optionalText('subType', '0')]
         : [text(name), text('$type')]
-      const bytes = Buffer.from(data, 'base64')
+      const bytes = parseBase64(data)
+      if (bytes === undefined || !/^[\da-f]{1,2}$/i.test(subtype))
+        throw new SyntaxError('A $binary is invalid')
       return { type: 'binary', subtype: Number.parseInt(subtype, 16), bytes }
     }
     case '$uuid': {

@@ -219,10 +219,10 @@ function mapWriter(keyType: ProtoScalar, writeEntry: Write): Write {
   }
 }
 
-/** A key that cannot be converted stays a string, and its writer rejects it. */
+/** A key that cannot be converted stays a string, and its writer rejects it. So does 01, beside 1. */
 function typedKey(type: ProtoScalar, key: string): unknown {
   const isBoolean = key === 'true' || key === 'false'
   if (type === 'bool' && isBoolean) return key === 'true'
-  if (type === 'string' || !/^-?\d+$/.test(key)) return key
+  if (type === 'string' || !/^(0|-?[1-9]\d*)$/.test(key)) return key
   return type.endsWith('64') ? BigInt(key) : Number(key)
 }

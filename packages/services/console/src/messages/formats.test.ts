@@ -36,6 +36,10 @@ test('formats have their standard bytes', () => {
   )
 })
 
+test('text is not taken for base64', () => {
+  assert.throws(() => encode('base64', 'hello world'), /not valid base64/)
+})
+
 test('MessagePack writes an integer as an integer, or rejects it', () => {
   const cases = [
     ['4294967295', 'ceffffffff'],

@@ -4,7 +4,7 @@ import * as msgpack from '@msgpack/msgpack'
 import { rejectWith } from '@samsa/http'
 import { decodeMessage, groupRecordTypes } from '@samsa/protocol'
 import type { CoordinatorRecordType } from '@samsa/protocol'
-import { messageOf, uuidText } from '@samsa/stdx'
+import { messageOf, parseBase64, uuidText } from '@samsa/stdx'
 import {
   checkJsonSize,
   checkPayloadSize,
@@ -178,7 +178,7 @@ export function encode(format: Exclude<Format, 'schema'>, text: string): Buffer 
     case 'hex':
       return Buffer.from(matching(/^(?:[\da-f][\da-f])*$/i, text.replace(/\s/g, '')), format)
     case 'base64':
-      return Buffer.from(matching(/^[\w+/-]*={0,2}$/, text.replace(/\s/g, '')), format)
+      return parseBase64(text.trim()) ?? rejectWith(400, 'The text is not valid base64')
     case 'uuid':
       return Buffer.from(matching(UUID).replaceAll('-', ''), 'hex')
     case 'int32':

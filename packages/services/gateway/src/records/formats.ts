@@ -4,6 +4,7 @@ import { rejectWith } from '@samsa/http'
 import type { Parsed } from '@samsa/http'
 import { readFraming } from '@samsa/protocol'
 import type { BoundedRecord } from '@samsa/protocol'
+import { parseBase64 } from '@samsa/stdx'
 import { checkJsonSize, checkPayloadSize, printJson } from '@samsa/values'
 import { choice } from '../input.ts'
 import type { Schemas } from './schemas.ts'
@@ -113,11 +114,7 @@ export function bytesIn(
       `${name} must be a string in the format ${format}. For other types use the format json`,
     )
   if (format !== 'base64') return Buffer.from(wellFormed(name, given))
-  const bytes = Buffer.from(given, 'base64')
-  // Node skips what it cannot read.
-  return bytes.toString('base64') === given.padEnd(Math.ceil(given.length / 4) * 4, '=')
-    ? bytes
-    : rejectWith(400, `${name} is not base64`)
+  return parseBase64(given) ?? rejectWith(400, `${name} is not base64`)
 }
 
 /** Node would write U+FFFD instead. Cutting a string within an emoji causes this. */

@@ -54,6 +54,15 @@ test('two keys of a map do not become one number', () => {
     assert.throws(() => roundTrip(schema, `{"names":${names}}`), /names/)
 })
 
+test('a 64-bit integer of Protobuf can be given as a string', () => {
+  const text = 'syntax = "proto3"; message Ids { repeated uint64 ids = 1; }'
+  const schema = parseSchema({ type: 'PROTOBUF', text })
+  const largest = 2n ** 64n - 1n
+  assert.equal(roundTrip(schema, `{"ids":["5","${largest}"]}`), `{"ids":[5,${largest}]}`)
+  for (const id of ['', '-1', '1.5', `${largest + 1n}`])
+    assert.throws(() => roundTrip(schema, `{"ids":["${id}"]}`), /ids\[0\]: expected/)
+})
+
 test('digits are not taken for base64', () => {
   const decimal = {
     type: 'string',

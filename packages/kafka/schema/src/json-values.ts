@@ -105,7 +105,11 @@ function protobufValue(
   json: unknown,
   digits?: string,
 ): unknown {
-  if (typeof type === 'string') return scalar(type, json)
+  if (typeof type === 'string') {
+    // Protobuf's JSON form has 64-bit integers as strings.
+    const isLongText = type.endsWith('64') && typeof json === 'string' && /^-?\d{1,20}$/.test(json)
+    return isLongText ? BigInt(json) : scalar(type, json)
+  }
   if (type.name === 'confluent.type.Decimal') return decimalText(json, digits)
   if (type.name === ANY && isPlainObject(json) && '@type' in json) return pack(schema, json)
   const isAbsent = json === undefined || (json === null && type.name !== 'google.protobuf.Value')

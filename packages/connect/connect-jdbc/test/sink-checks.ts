@@ -46,6 +46,31 @@ export function logged(topic: string, lsn: number, id: number, after: Value): En
 
 /** What a sink must do on every database. */
 export const sinkChecks: Readonly<Record<string, Check>> = {
+  async 'the database does not guess a time from the digits of another type'(rig) {
+    // SQLite stores them as they are.
+    if (rig.product === 'sqlite') return
+    const timestamp = rig.product === 'postgresql' ? 'TIMESTAMP' : 'DATETIME'
+    await rig.sql(`CREATE TABLE $t (id INT PRIMARY KEY, d DATE, t TIME, at ${timestamp})`)
+    const clock = new Date('1970-01-01T10:11:12Z')
+    for (const rounds of ['false', 'true'])
+      for (const [name, schema, value] of [
+        ['d', Schema.int32(), 20_101],
+        ['t', Schema.int32(), 120_000],
+        ['at', Schema.int64(), 1_712_011_200n],
+        ['d', Schema.time(), clock],
+        ['at', Schema.time(), clock],
+      ] as const) {
+        const put = await rig.sink({ 'rounding.enabled': rounds })
+        await assert.rejects(
+          put([[1, row({ [name]: [schema, value] })]]),
+          new RegExp(`column ${name} .* would misread`),
+        )
+      }
+    const put = await rig.sink()
+    await put([[1, row({ d: [Schema.int32(), 20_240_131], t: [Schema.time(), clock] })]])
+    assert.deepEqual(await rig.rows(), ['1|2024-01-31|10:11:12|null'])
+  },
+
   async 'a logical type of Avro gets its column, and fills an older one as it is stored'(rig) {
     const micros = Schema.int64({ logical: { kind: 'timestamp', unit: 'micros' } })
     const optionalMicros = { ...micros, optional: true }

@@ -10,19 +10,27 @@ type Holds = (cell: Cell) => boolean
 const HAS_DATE = /^\d{4,}-\d/
 const HAS_TIME_OF_DAY = /[ T](?!00:00(:00(\.0+)?)?(Z|\+00(:?00)?| BC)?$)\d\d:/
 const HAS_OFFSET = /:\d\d(\.\d+)? ?[+-][0:]*[1-9]/
+const IS_TIME_OF_DAY = /^-?\d{1,3}:\d\d/
 
 /**
  * Returns a function that throws for a row with a value that its column would change: a
- * DatabaseError if it is too long, and otherwise a DataError.
+ * DatabaseError if it is too long, and otherwise a DataError. With `rounds`, only a value that the
+ * column would misread counts.
  */
 export function compileCheck(
   columns: readonly Column[],
   types: readonly FieldType[],
+  rounds = false,
 ): (row: Row) => void {
+  const timeIndexes = [...columns.keys()].filter((index) => {
+    const { capacity, isGenerated } = columns[index]!
+    const isTime = /^(date|time)/.test(capacity?.kind ?? '')
+    return isTime && !isGenerated
+  })
   const checks = columns.flatMap((column, index) => {
     const { capacity, isGenerated } = column
     if (capacity === undefined || isGenerated) return []
-    if (holdsAll(capacity, types[index]!.items ?? types[index]!)) return []
+    if (rounds || holdsAll(capacity, types[index]!.items ?? types[index]!)) return []
     const holdsOne = compileHolds(capacity, column.type)
     const holds: Holds = (cell) =>
       cell === null ||
@@ -30,12 +38,36 @@ export function compileCheck(
     return { column, index, holds }
   })
   return (row) => {
+    for (const index of timeIndexes) checkTime(columns[index]!, row[index] ?? null)
     for (const { column, index, holds } of checks) {
       if (holds(row[index] ?? null)) continue
       const error = new DataError(explain(column, row[index] ?? null))
       throw column.capacity?.length === undefined ? error : new DatabaseError('size', error)
     }
   }
+}
+
+/**
+ * Databases take any digits for the parts of a time. In MySQL, the day 20101 since 1970 becomes
+ * 2020-10-01, and the time 10:11:12 becomes 2010-11-12. Only a date such as 20240131 is clear.
+ */
+function checkTime(column: Column, cell: Cell): void {
+  if (cell === null) return
+  if (Array.isArray(cell)) return cell.forEach((item: Cell) => checkTime(column, item))
+  const { name, type, capacity } = column
+  const hasDate = capacity?.kind !== 'time' && !type.startsWith('interval')
+  if (typeof cell === 'string') {
+    if (!hasDate || !IS_TIME_OF_DAY.test(cell)) return
+    throw new DataError(
+      `The column ${name} (${type}) would misread a time of day as a date: change its type`,
+    )
+  }
+  const isNumber = typeof cell === 'number' || typeof cell === 'bigint' || cell instanceof Decimal
+  const spelledOut = capacity?.kind === 'date' ? /^\d{8}$/ : /^\d{14}$/
+  if (!isNumber || (hasDate && spelledOut.test(String(cell)))) return
+  throw new DataError(
+    `The column ${name} (${type}) would misread a number without a unit: use the transform TimestampConverter, or send text`,
+  )
 }
 
 /** Whether no value of the type needs a check. */

@@ -99,7 +99,7 @@ export class Tables {
       keys: found.slice(0, layout.keyCount),
       values: [...found.slice(layout.keyCount), ...emptied],
       rowOf: nulls.length === 0 ? cellsOf : (one) => [...cellsOf(one), ...nulls],
-      check: this.#options.rounds ? () => {} : compileCheck(found, types),
+      check: compileCheck(found, types, this.#options.rounds),
     }
   }
 

@@ -48,6 +48,19 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
     )
   },
 
+  async 'a limit does not skip the other rows with the last position'(rig) {
+    await createTimed(rig)
+    await rig.sql('UPDATE $t SET id = 2 WHERE id = 3')
+    for (const mode of ['incrementing', 'timestamp+incrementing']) {
+      const poll = async (limit: number) =>
+        await (
+          await rig.source({ ...timed, mode, 'query.suffix': `LIMIT ${limit}` })
+        )()
+      await assert.rejects(poll(2), /limit in query.suffix would skip rows/)
+      assert.deepEqual(idsOf(await poll(3)), [1, 2, 2])
+    }
+  },
+
   async 'a sequence that was set back is reported'(rig) {
     const id =
       { postgresql: 'BIGSERIAL', sqlite: 'INTEGER' }[rig.product] ?? 'BIGINT AUTO_INCREMENT'

@@ -6,6 +6,7 @@ import { singleQuoted, tableText } from '../databases/sql.ts'
 import { nanosOf, parseTimestamp, timestampText } from '../times.ts'
 import type { Position } from './position.ts'
 import { integerOf } from './row-reader.ts'
+import { hasLimit } from './settings.ts'
 import type { SourceConfig } from './settings.ts'
 
 export interface Scan {
@@ -17,6 +18,8 @@ export interface Scan {
   readonly positionOf: (row: Row, order: readonly number[]) => Position | undefined
   /** The query for the highest id, if the position is only that of a sequence. */
   readonly highestIdSql?: string | undefined
+  /** The query for the number of rows at a position, if a limit can end the result among them. */
+  readonly countSql?: ((at: Position) => string) | undefined
 }
 
 interface Relation {
@@ -57,6 +60,8 @@ export async function scanAfter(
     const sql = `SELECT ${cells.join(', ')} FROM ${from} WHERE ${condition} ORDER BY ${order.join(', ')} ${suffix}`
     return { sql, width: all.length, order: order.map((cell) => cells.indexOf(cell)) }
   }
+  const counting = (condition: (at: Position) => string): Scan['countSql'] =>
+    hasLimit(config) ? (at) => `SELECT COUNT(*) FROM ${from} WHERE ${condition(at)}` : undefined
   const id = ids.map(qualified).join()
   const laterId = `${id} > ${position.incrementing ?? config['incrementing.initial']}`
   // Other columns may lack an index.
@@ -67,6 +72,7 @@ export async function scanAfter(
     return {
       ...select([id], laterId),
       highestIdSql: isSequence ? `SELECT MAX(${id}) FROM ${from}` : undefined,
+      countSql: counting((at) => `${id} = ${at.incrementing}`),
       positionOf: (row, at) => ({ incrementing: integerOf(row[at[0]!]!) }),
     }
 
@@ -85,10 +91,9 @@ export async function scanAfter(
   const time = database.timestamp(
     times.length === 1 ? qualified(times[0]!) : `COALESCE(${times.map(qualified).join(', ')})`,
   )
-  const start = literal(
-    Number(position.timestamp ?? config['timestamp.initial.ms']),
-    Math.floor(Number(position.timestamp_nanos ?? 0) / 1000) % 1000,
-  )
+  const timeAt = ({ timestamp, timestamp_nanos: nanos = 0 }: Position): string =>
+    literal(Number(timestamp), Math.floor(Number(nanos) / 1000) % 1000)
+  const start = timeAt({ timestamp: config['timestamp.initial.ms'], ...position })
   const nowMs = await readServerTime(database)
   // A column with whole seconds gets more rows with the same value until that second is over.
   const endMs = Math.floor((nowMs - config['timestamp.delay.interval.ms']) / 1000) * 1000
@@ -109,6 +114,7 @@ export async function scanAfter(
       [time, id],
       `${time} >= ${start} AND (${time} > ${start} OR ${laterId}) AND ${id} IS NOT NULL AND ${beforeEnd}`,
     ),
+    countSql: counting((at) => `${time} = ${timeAt(at)} AND ${id} = ${at.incrementing}`),
     positionOf: (row, at) => ({
       incrementing: integerOf(row[at[1]!]!),
       ...parseTime(String(row[at[0]!])),

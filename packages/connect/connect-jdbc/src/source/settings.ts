@@ -185,6 +185,10 @@ export const sourceSettings = {
 
 export type SourceConfig = ConfigOf<typeof sourceSettings>
 
+export function hasLimit(config: SourceConfig): boolean {
+  return /\b(limit|fetch)\b/i.test(config['query.suffix'])
+}
+
 export function sourceProblems(config: SourceConfig): Properties {
   const { mode, query } = config
   const selections = [query, config['table.whitelist'], config['table.blacklist']].filter(
@@ -208,7 +212,7 @@ export function sourceProblems(config: SourceConfig): Properties {
         [mapping]: `A query has no table for ${mapping}: use timestamp.column.name and incrementing.column.name`,
       }),
     ...(mode === 'timestamp' &&
-      /\b(limit|fetch)\b/i.test(config['query.suffix']) && {
+      hasLimit(config) && {
         'query.suffix':
           'A limit in query.suffix would skip the other rows with the last timestamp: use mode=timestamp+incrementing',
       }),

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
+import { ConnectError } from '@samsa/connect'
 import type { SourceRecord, SourceTaskContext } from '@samsa/connect'
 import type { Database, Row, TableName } from '../databases/database.ts'
 import { partitionOf } from './position.ts'
@@ -60,6 +61,8 @@ export class TablePoller {
     let reader: RowReader | undefined
     /** The last row of a page waits, because its offset can depend on the row after it. */
     let held: readonly Row[] = []
+    /** How many rows of the result have the position of that row. */
+    let tiedCount = 1
     for await (const page of database.pages(scan.sql, this.#config['batch.max.rows'])) {
       const columns = page.columns.slice(0, scan.width)
       // The query may have waited for a migration that has dropped NOT NULL.
@@ -73,15 +76,32 @@ export class TablePoller {
       )
       const rows = held.concat(page.rows)
       held = rows.slice(-1)
+      if (scan.countSql !== undefined)
+        for (let index = 1; index < rows.length; index++)
+          tiedCount = sameAt(scan.order, rows[index - 1]!, rows[index]) ? tiedCount + 1 : 1
       if (rows.length > 1) yield this.#buildRecords(rows, rows.length - 1, scan, reader)
     }
-    if (reader !== undefined && held.length > 0) yield this.#buildRecords(held, 1, scan, reader)
+    if (reader !== undefined && held.length > 0) {
+      await this.#checkLimit(database, scan, held[0]!, tiedCount)
+      yield this.#buildRecords(held, 1, scan, reader)
+    }
     if (held.length === 0 || this.#isSetBack) await this.#checkSequence(database, scan)
   }
 
   /** Whether its table no longer exists. */
   async isDropped(database: Database): Promise<boolean> {
     return this.#table !== undefined && (await database.columns(this.#table)).length === 0
+  }
+
+  /** Throws ConnectError if the offset of the last row would cover rows that were cut off. */
+  async #checkLimit(database: Database, scan: Scan, last: Row, tiedCount: number): Promise<void> {
+    const position = scan.positionOf(last, scan.order)
+    if (scan.countSql === undefined || position === undefined) return
+    if (Number((await database.query(scan.countSql(position)))[0]?.[0]) <= tiedCount) return
+    throw new ConnectError(
+      `The limit in query.suffix would skip rows of ${this.#table?.join('.') ?? 'the query'} that share the id ${position.incrementing}: ` +
+        'remove the limit, or use a unique column as incrementing.column.name',
+    )
   }
 
   /** It only warns, because a table whose newest rows were deleted looks the same. */

@@ -61,6 +61,27 @@ export const sourceChecks: Readonly<Record<string, Check>> = {
     }
   },
 
+  async 'the first poll also reads negative ids and times before 1970'(rig) {
+    await createTimed(rig)
+    await rig.sql(`DELETE FROM $t WHERE id > 1;
+      INSERT INTO $t VALUES (-2, '1900-01-01 00:00:00.5'), (-1, '1970-01-01 00:00:00')`)
+    for (const mode of ['incrementing', 'timestamp', 'timestamp+incrementing']) {
+      const read = async (more = {}, offset?: SourceRecord['sourceOffset']) =>
+        await (
+          await rig.source({ ...timed, mode, ...more }, offset)
+        )()
+      const records = await read()
+      assert.deepEqual(idsOf(records), [-2, -1, 1])
+      assert.deepEqual(idsOf(await read({}, records[0]?.sourceOffset)), [-1, 1])
+      const initial = { 'incrementing.initial': '-1', 'timestamp.initial': '0' }
+      assert.deepEqual(idsOf(await read(initial)), [1])
+    }
+    if (rig.product !== 'postgresql') return
+    await rig.sql("INSERT INTO $t VALUES (0, '-infinity')")
+    const poll = await rig.source({ ...timed, mode: 'timestamp' })
+    await assert.rejects(poll(), /-infinity.*set timestamp.initial.ms/)
+  },
+
   async 'a sequence that was set back is reported'(rig) {
     const id =
       { postgresql: 'BIGSERIAL', sqlite: 'INTEGER' }[rig.product] ?? 'BIGINT AUTO_INCREMENT'

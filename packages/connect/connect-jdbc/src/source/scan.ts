@@ -1,6 +1,7 @@
 // The query of one poll.
-import { ConnectError } from '@samsa/connect'
+import { ConnectError, DataError } from '@samsa/connect'
 import { timeZone, toInstant, toLocal, UTC } from '@samsa/values/time'
+import type { TimeZone } from '@samsa/values/time'
 import type { Column, Database, ResultColumn, Row, TableName } from '../databases/database.ts'
 import { singleQuoted, tableText } from '../databases/sql.ts'
 import { nanosOf, parseTimestamp, timestampText } from '../times.ts'
@@ -63,7 +64,8 @@ export async function scanAfter(
   const counting = (condition: (at: Position) => string): Scan['countSql'] =>
     hasLimit(config) ? (at) => `SELECT COUNT(*) FROM ${from} WHERE ${condition(at)}` : undefined
   const id = ids.map(qualified).join()
-  const laterId = `${id} > ${position.incrementing ?? config['incrementing.initial']}`
+  const startId = position.incrementing ?? config['incrementing.initial']
+  const laterId = startId === null ? `${id} IS NOT NULL` : `${id} > ${startId}`
   // Other columns may lack an index.
   const isSequence = relation.declared.some(
     ({ name, autoIncrement }) => autoIncrement && name === ids[0]?.name,
@@ -93,32 +95,44 @@ export async function scanAfter(
   )
   const timeAt = ({ timestamp, timestamp_nanos: nanos = 0 }: Position): string =>
     literal(Number(timestamp), Math.floor(Number(nanos) / 1000) % 1000)
-  const start = timeAt({ timestamp: config['timestamp.initial.ms'], ...position })
+  const startMs = position.timestamp ?? config['timestamp.initial.ms']
+  const start = startMs === null ? undefined : timeAt({ ...position, timestamp: startMs })
+  const ifStarted = (condition: string): string => (start === undefined ? '' : `${condition} AND `)
   const nowMs = await readServerTime(database)
   // A column with whole seconds gets more rows with the same value until that second is over.
   const endMs = Math.floor((nowMs - config['timestamp.delay.interval.ms']) / 1000) * 1000
   // The hour before the clocks go back will get more rows, so it is read when it comes again.
   const repeatsInMs = toInstant(toLocal(endMs, zone), zone, 'later') - endMs
   const beforeEnd = `${time} < ${literal(endMs - repeatsInMs)}`
-  const parseTime = (text: string) => ({
-    timestamp: toInstant(parseTimestamp(text), zone, 'later'),
-    timestamp_nanos: nanosOf(text),
-  })
   if (mode === 'timestamp')
     return {
-      ...select([time], `${time} > ${start} AND ${beforeEnd}`),
-      positionOf: (row, at) => parseTime(String(row[at[0]!])),
+      ...select([time], ifStarted(`${time} > ${start}`) + beforeEnd),
+      positionOf: (row, at) => parseTime(String(row[at[0]!]), zone),
     }
   return {
     ...select(
       [time, id],
-      `${time} >= ${start} AND (${time} > ${start} OR ${laterId}) AND ${id} IS NOT NULL AND ${beforeEnd}`,
+      ifStarted(`${time} >= ${start} AND (${time} > ${start} OR ${laterId})`) +
+        `${id} IS NOT NULL AND ${beforeEnd}`,
     ),
     countSql: counting((at) => `${time} = ${timeAt(at)} AND ${id} = ${at.incrementing}`),
     positionOf: (row, at) => ({
       incrementing: integerOf(row[at[1]!]!),
-      ...parseTime(String(row[at[0]!])),
+      ...parseTime(String(row[at[0]!]), zone),
     }),
+  }
+}
+
+/** Throws DataError for `-infinity` and for MySQL's zero date. */
+function parseTime(text: string, zone: TimeZone): Position {
+  try {
+    const timestamp = toInstant(parseTimestamp(text), zone, 'later')
+    return { timestamp, timestamp_nanos: nanosOf(text) }
+  } catch (cause) {
+    throw new DataError(
+      `timestamp.column.name: "${text}" cannot be an offset. Correct the rows, or set timestamp.initial.ms=0 to leave out those up to 1970`,
+      { cause },
+    )
   }
 }
 

@@ -101,8 +101,8 @@ export const sourceSettings = {
     doc: 'A unique integer that grows with each new row. By default the auto-increment column.',
   }),
   'incrementing.initial': setting.long({
-    default: -1,
-    doc: 'The first poll reads the rows above this.',
+    default: null,
+    doc: 'The first poll reads the rows above this. By default it reads all.',
     importance: 'LOW',
   }),
   'timestamp.column.name': setting.list({
@@ -111,8 +111,8 @@ export const sourceSettings = {
   }),
   'timestamp.initial.ms': setting.long({
     aliases: ['timestamp.initial'],
-    default: 0,
-    doc: 'The first poll reads the rows after this time. -1 is the time of that poll.',
+    default: null,
+    doc: 'The first poll reads the rows after this time, by default all. -1 is the time of that poll.',
     importance: 'LOW',
   }),
   'timestamp.delay.interval.ms': setting.long({

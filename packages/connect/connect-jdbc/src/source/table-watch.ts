@@ -6,7 +6,7 @@ import type { TableName } from '../databases/database.ts'
 import { Session } from '../databases/session.ts'
 import { parseSessionOptions, TASK_TABLES } from './settings.ts'
 import type { SourceConfig } from './settings.ts'
-import { isNamedBy, selectTables } from './tables.ts'
+import { namedBy, selectTables } from './tables.ts'
 
 /** Divides the tables among the tasks, and again when tables are created or dropped. */
 export async function watchTables(
@@ -16,8 +16,9 @@ export async function watchTables(
   if (config.query !== '') return { taskConfigs: () => [{}] }
   let tables = await listTables(config, context)
 
+  const matchers = tables.map((table) => namedBy(config, table))
   const unmatched = config['table.whitelist'].filter(
-    (entry) => !tables.some((table) => isNamedBy(entry, table)),
+    (entry) => !matchers.some((matches) => matches(entry)),
   )
   if (unmatched.length > 0)
     context.log.warn('table.whitelist has names of no table of the table.types', { unmatched })

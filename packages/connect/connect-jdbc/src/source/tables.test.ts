@@ -33,6 +33,13 @@ test('each setting narrows the tables', () => {
   )
 })
 
+test('a name may start with the database, and both patterns apply to a schema of MySQL', () => {
+  assert.equal(select({ 'table.blacklist': 'shop.c.three,other.axb.two' }), 'one two')
+  assert.equal(select({ 'table.whitelist': '"shop"."c"."three"' }), 'three')
+  const patterns = { 'catalog.pattern': 'c', 'schema.pattern': '%' }
+  assert.equal(select({ 'connection.url': 'jdbc:mysql://host', ...patterns }), 'three')
+})
+
 test('two tables must not share a topic', () => {
   assert.throws(() => select({}, 'a.one a.two b.two'), /a.two and b.two would share a topic/)
 })

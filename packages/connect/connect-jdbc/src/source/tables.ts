@@ -29,17 +29,19 @@ export function selectTables(
 function schemaFilter(config: SourceConfig): TableFilter {
   const isPostgres = config['connection.url'].startsWith('jdbc:postgresql:')
   const catalogs = isPostgres ? null : config['catalog.pattern']
-  const schemas = compileLike(config['schema.pattern'] || catalogs || '%')
-  return (table) => schemas.test(table.at(-2) ?? '')
+  const patterns = [config['schema.pattern'] || '%', catalogs || '%'].map(compileLike)
+  return (table) => patterns.every((pattern) => pattern.test(table.at(-2) ?? ''))
 }
 
 function nameFilter(config: SourceConfig): TableFilter {
   const { 'table.whitelist': included, 'table.blacklist': excluded } = config
-  return (table) => isSelected(included, excluded, (entry) => isNamedBy(entry, table))
+  return (table) => isSelected(included, excluded, namedBy(config, table))
 }
 
-export function isNamedBy(entry: string, table: TableName): boolean {
-  return [table.at(-1), table.join('.')].includes(entry.replace(/["`]/g, ''))
+/** Returns whether an entry of `table.whitelist` or `table.blacklist` names the table. */
+export function namedBy(config: SourceConfig, table: TableName): (entry: string) => boolean {
+  const names = [table.at(-1), ...qualifiedNames(config, table)]
+  return (entry) => names.includes(entry.replace(/["`]/g, ''))
 }
 
 function patternFilter(config: SourceConfig): TableFilter {
@@ -58,11 +60,14 @@ function isSelected<T>(
 }
 
 /** Confluent's names start with PostgreSQL's database or not, depending on the JDBC driver. */
-function matcherFor(config: SourceConfig, table: TableName): (pattern: RegExp) => boolean {
+function qualifiedNames(config: SourceConfig, table: TableName): string[] {
   const address = parseAddress(parseSessionOptions(config))
   const name = table.join('.')
-  const names =
-    address.product === 'postgresql' ? [name, `${address.target.database}.${name}`] : [name]
+  return address.product === 'postgresql' ? [name, `${address.target.database}.${name}`] : [name]
+}
+
+function matcherFor(config: SourceConfig, table: TableName): (pattern: RegExp) => boolean {
+  const names = qualifiedNames(config, table)
   return (pattern) => names.some((candidate) => pattern.test(candidate))
 }
 

@@ -41,6 +41,7 @@ const ownTypes = {
     ['year', '2024', '2024'],
     ["enum('a')", "'a'", '"a"'],
     ['json', "'[1]'", '"[1]"'],
+    ['geometry', "ST_GeomFromText('POINT(1 2)', 3857)", '"EQ8AAAEBAAAAAAAAAAAA8D8AAAAAAAAAQA=="'],
   ],
 }
 

@@ -88,7 +88,6 @@ const kinds: Readonly<Record<number, readonly [BasicKind, BasicKind?]>> = {
   [Types.TIMESTAMP]: ['instant'],
   [Types.JSON]: ['string'],
   [Types.VECTOR]: ['string'],
-  [Types.GEOMETRY]: ['string'],
 }
 
 const quote = (name: string): string => `\`${name.replaceAll('`', '``')}\``
@@ -292,6 +291,9 @@ async function* readPages(
   let rows: Row[] = []
   // A prepared statement has binary results. As text, the server sends only six digits of a FLOAT.
   const query = connection.execute(sql).on('fields', (fields: FieldPacket[]) => {
+    // The driver would reduce a shape to its coordinates. Its bytes also have the type and the SRID.
+    for (const field of fields)
+      if (field.columnType === Types.GEOMETRY) field.columnType = Types.LONG_BLOB
     columns = fields.map(resultColumn)
     scaled = [...fields.entries()].filter(([, field]) => hasScale(field))
   })

@@ -59,6 +59,11 @@ test('an integer beyond 64 bits keeps its digits', () => {
   )
 })
 
+test('bytes that are not UTF-8 are rejected', () => {
+  assert.match(lines({}, 'k', Buffer.from('{"a":"é"}')) ?? '', /é/)
+  assert.throws(() => lines({}, 'k', Buffer.from('{"a":"é"}', 'latin1')), /UTF-8/)
+})
+
 test('only new fields are mapped', () => {
   const schema = Schema.struct({
     id: Schema.string(),

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer'
 import {
   asBuffer,
   ConnectError,
@@ -87,6 +88,8 @@ function extractId({ key, keySchema }: SinkRecord): string {
 
 /** Text is parsed and written again, because a line break in it would end the action. */
 function encodeDocument({ value, valueSchema }: SinkRecord): string {
+  if (value instanceof Uint8Array && !isUtf8(value))
+    throw new DataError('A document of bytes must be JSON in UTF-8')
   const text = value instanceof Uint8Array ? asBuffer(value).toString() : value
   const json =
     typeof text === 'string'

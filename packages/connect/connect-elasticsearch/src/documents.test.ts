@@ -2,7 +2,8 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseSettings, Schema } from '@samsa/connect'
 import type { Properties, Value } from '@samsa/connect'
-import { buildAction, missingMapping } from './documents.ts'
+import { buildAction } from './documents.ts'
+import { missingMapping } from './mappings.ts'
 import { findProblems, settings } from './settings.ts'
 
 const position = {
@@ -80,6 +81,37 @@ test('only new fields are mapped', () => {
     '{"properties":{"lines":{"type":"nested","properties":{"b":{"type":"double"}}}}}',
   )
   assert.equal(missingMapping(schema, missingMapping(schema, undefined)), undefined)
+})
+
+test('the rules of an index decide about its new fields', () => {
+  const text = Schema.string()
+  const schema = Schema.struct({
+    name: text,
+    'host.ip': text,
+    host: Schema.struct({ port: Schema.int32(), up: Schema.int32() }),
+    closed: Schema.struct({ more: text }),
+    n: Schema.int8(),
+    n_id: Schema.int8(),
+  })
+  const keyword = { type: 'keyword' }
+  const existing = {
+    dynamic_templates: [
+      { strings: { match_mapping_type: 'string', path_unmatch: 'c*', mapping: keyword } },
+      { ids: { match: ['*_id'], mapping: keyword } },
+      { ports: { path_match: 'host.*', unmatch: 'u*', mapping: keyword } },
+    ],
+    properties: {
+      host: { properties: { ip: { type: 'ip' } } },
+      closed: { dynamic: 'strict', properties: {} },
+    },
+  }
+  assert.equal(
+    JSON.stringify(missingMapping(schema, existing)),
+    '{"properties":{"host":{"properties":{"up":{"type":"integer"}}},"n":{"type":"byte"}}}',
+  )
+  const dotted = Schema.struct({ 'host.ip': text })
+  assert.equal(missingMapping(dotted, { properties: existing.properties }), undefined)
+  assert.equal(missingMapping(schema, { dynamic: 'false' }), undefined)
 })
 
 test('a topic can be mapped to an index', () => {

@@ -4,12 +4,11 @@ import {
   ConnectError,
   DataError,
   fromJsonText,
-  logicalNames,
   rejectPlaceholders,
   toJsonText,
   unsized,
 } from '@samsa/connect'
-import type { Schema, SinkRecord } from '@samsa/connect'
+import type { SinkRecord } from '@samsa/connect'
 import type { Config } from './settings.ts'
 
 /** One action of the bulk API. */
@@ -98,43 +97,4 @@ function encodeDocument({ value, valueSchema }: SinkRecord): string {
   if (!json.startsWith('{'))
     throw new DataError('A document must be a struct, a map or a JSON object')
   return json
-}
-
-const types = {
-  int8: 'byte',
-  int16: 'short',
-  int32: 'integer',
-  int64: 'long',
-  float32: 'float',
-  float64: 'double',
-  boolean: 'boolean',
-  bytes: 'binary',
-}
-
-export interface Mapping {
-  readonly properties?: Readonly<Record<string, Mapping>>
-  readonly [parameter: string]: unknown
-}
-
-/** The mapping for the fields of a schema that `existing` lacks, or undefined if it lacks none. */
-export function missingMapping(schema: Schema, existing: Mapping | undefined): Mapping | undefined {
-  if (schema.type === 'array') return missingMapping(schema.items, existing)
-  const mayGetFields = existing === undefined || existing.properties !== undefined
-  if (schema.type === 'struct' && mayGetFields) {
-    const known = new Map(Object.entries(existing?.properties ?? {}))
-    const added = schema.fields
-      .map(({ name, schema: field }) => [name, missingMapping(field, known.get(name))])
-      .filter(([, mapping]) => mapping)
-    return added.length === 0
-      ? undefined
-      : { type: existing?.['type'], properties: Object.fromEntries(added) }
-  }
-  if (existing !== undefined || schema.type === 'struct') return undefined
-  // Other maps are arrays of pairs, whose mixed types cannot be indexed.
-  if (schema.type === 'map') return { type: 'object', enabled: schema.keys.type === 'string' }
-  if (schema.type === 'string')
-    return { type: 'text', fields: { keyword: { type: 'keyword', ignore_above: 256 } } }
-  if (schema.name === logicalNames.timestamp)
-    return { type: 'date', format: 'epoch_millis||strict_date_optional_time' }
-  return { type: schema.name === logicalNames.decimal ? 'double' : types[schema.type] }
 }

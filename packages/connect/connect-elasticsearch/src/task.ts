@@ -3,8 +3,10 @@ import type { Properties, Schema, SinkRecord, SinkTask, SinkTaskContext } from '
 import { HttpClient, retrying, statusText } from '@samsa/connect-http'
 import type { HttpResponse } from '@samsa/connect-http'
 import { basicAuthorization, proxyUrl, unlessThrown } from '@samsa/stdx'
-import { buildAction, missingMapping } from './documents.ts'
-import type { Action, Mapping } from './documents.ts'
+import { buildAction } from './documents.ts'
+import type { Action } from './documents.ts'
+import { missingMapping } from './mappings.ts'
+import type { Mapping } from './mappings.ts'
 import type { Config } from './settings.ts'
 
 interface ItemResult {
@@ -125,9 +127,7 @@ export class ElasticsearchTask implements SinkTask {
       const [existing] = Object.values<{ mappings: Mapping }>(
         JSON.parse(succeeded(await this.#send('GET', `${path}/_mapping`))),
       )
-      // The owner of an index that is not dynamic decides which fields it has.
-      if ((existing?.mappings['dynamic'] ?? 'true') !== 'true') return
-      const missing = missingMapping(schema, { properties: existing?.mappings.properties ?? {} })
+      const missing = missingMapping(schema, existing?.mappings)
       const response =
         missing && (await this.#send('PUT', `${path}/_mapping`, JSON.stringify(missing)))
       if (response?.status === 400)

@@ -9,6 +9,7 @@ import {
   unsized,
 } from '@samsa/connect'
 import type { SinkRecord } from '@samsa/connect'
+import type { Conversion } from './dates.ts'
 import type { Config } from './settings.ts'
 
 /** One action of the bulk API. */
@@ -27,7 +28,11 @@ const MAX_ID_BYTES = 512
 const JSON_OPTIONS = { decimalFormat: 'NUMERIC', useDefaults: false } as const
 
 /** Undefined for an ignored tombstone. Throws DataError. */
-export function buildAction(config: Config, record: SinkRecord): Action | undefined {
+export function buildAction(
+  config: Config,
+  record: SinkRecord,
+  dates?: Conversion,
+): Action | undefined {
   const ignoresKey = config['key.ignore'] || config['topic.key.ignore'].includes(record.topic)
   const behavior = record.value === null ? config['behavior.on.null.values'] : 'write'
   if (behavior === 'fail')
@@ -49,7 +54,9 @@ export function buildAction(config: Config, record: SinkRecord): Action | undefi
   if (behavior === 'delete')
     return { record, index, id, isVersioned, lines: `{"delete":${target}}\n` }
   if (!ignoresKey) rejectPlaceholders(record)
-  const document = encodeDocument(record)
+  const document = encodeDocument(
+    dates ? { ...record, valueSchema: dates.schema, value: dates.convert(record.value) } : record,
+  )
   return {
     record,
     index,

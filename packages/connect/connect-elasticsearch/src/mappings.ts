@@ -60,19 +60,19 @@ function leafMapping(schema: Exclude<Schema, { type: 'array' | 'struct' }>): Map
   return { type: schema.name === logicalNames.decimal ? 'double' : types[schema.type] }
 }
 
-function childPath(path: string, name: string): string {
+export function childPath(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`
 }
 
 /** The server usually takes a name with dots for a path through objects. */
-function childMapping(parent: Mapping | undefined, name: string): Mapping | undefined {
+export function childMapping(parent: Mapping | undefined, name: string): Mapping | undefined {
   const member = (holder: Mapping | undefined, part: string): Mapping | undefined =>
     Object.hasOwn(holder?.properties ?? {}, part) ? holder?.properties?.[part] : undefined
   return member(parent, name) ?? name.split('.').reduce(member, parent)
 }
 
 /** What the first dynamic template that matches a new field would make of it. */
-function templateMapping(index: Mapping, path: string, schema: Schema): Mapping | undefined {
+export function templateMapping(index: Mapping, path: string, schema: Schema): Mapping | undefined {
   const subjects = [
     ['match', 'unmatch', path.slice(path.lastIndexOf('.') + 1)],
     ['path_match', 'path_unmatch', path],

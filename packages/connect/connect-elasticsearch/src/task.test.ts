@@ -6,7 +6,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { after, test } from 'node:test'
-import { parseSettings } from '@samsa/connect'
+import { parseSettings, Schema, Struct } from '@samsa/connect'
 import type { Properties, SinkRecord, SinkTaskContext } from '@samsa/connect'
 import { createNodeWorld } from '@samsa/node-runtime'
 
@@ -22,9 +22,15 @@ const failed = (status: number, type = 'other', reason = '') => ({
   index: { status, error: { type, reason } },
 })
 let mostActions = Infinity
+/** Undefined if the user may not read it. */
+let mappings: object | undefined
+let lastBody = ''
 
 const server = createServer((request, response) => {
   void text(request).then((body) => {
+    lastBody = body
+    if (!request.url?.includes('_bulk'))
+      return void response.writeHead(mappings ? 200 : 403).end(JSON.stringify({ t: { mappings } }))
     const ids = Array.from(body.matchAll(/"_id":"(.)"/g), ([, id]) => id)
     requests.push({ url: request.url, headers: request.headers, ids: ids.join('') })
     if (ids.length > mostActions) return void response.writeHead(413).end()
@@ -36,7 +42,7 @@ after(() => server.close().closeAllConnections())
 const port = String((server.address() as AddressInfo).port)
 
 /** Writes the documents a, b and c. Returns the ids of each request, and those that were skipped. */
-async function put(more: Properties, ids = 'abc'): Promise<string> {
+async function put(more: Properties, ids = 'abc', value?: Struct): Promise<string> {
   const properties = { 'connection.url': `http://127.0.0.1:${port}`, ...more }
   const skipped: string[] = []
   const context: Partial<SinkTaskContext> = {
@@ -49,7 +55,12 @@ async function put(more: Properties, ids = 'abc'): Promise<string> {
     skip: ({ key }) => void skipped.push(`skips ${String(key)}`),
   }
   const place = { topic: 't', partition: 0, originalTopic: 't', originalPartition: 0 }
-  const rest = { value: {}, keySchema: null, valueSchema: null, headers: [] }
+  const rest = {
+    value: value ?? {},
+    keySchema: null,
+    valueSchema: value?.schema ?? null,
+    headers: [],
+  }
   requests.length = 0
   await new ElasticsearchTask(parseSettings(settings, properties), context as SinkTaskContext).put(
     Array.from(ids, (key, offset): SinkRecord => ({ ...place, ...rest, key, offset })),
@@ -117,4 +128,46 @@ test('a request that is too large is halved, until a document is', async (t) => 
   assert.equal(await put({}), 'abc,a,bc,b,c')
   mostActions = 0
   await assert.rejects(put({}), /t-0 at offset 0: The document is too large/)
+})
+
+test('a field that the index maps as a date gets its time, whatever its unit', async () => {
+  const micros = Schema.int64({ name: 'io.debezium.time.MicroTimestamp', optional: true })
+  const line = Schema.struct({ at: micros })
+  const day = new Date('2025-01-13')
+  const schema = Schema.struct({
+    day: Schema.date(),
+    count: Schema.date(),
+    ms: Schema.timestamp(),
+    own: micros,
+    new_at: micros,
+    lines: Schema.array(line),
+  })
+  const lines = [1_000_001n, null].map((at) => new Struct(line, [at]))
+  const value = new Struct(schema, [day, day, new Date(5), 7n, 1n, lines])
+  const date = { type: 'date' }
+  mappings = {
+    dynamic_templates: [{ times: { match: '*_at', mapping: date } }],
+    properties: {
+      day: date,
+      count: { type: 'integer' },
+      ms: date,
+      own: { ...date, format: 'epoch_micros' },
+      lines: { properties: { at: { type: 'date_nanos' } } },
+    },
+  }
+  for (const ignores of ['false', 'true']) {
+    await put({ 'schema.ignore': ignores }, 'a', value)
+    assert.deepEqual(JSON.parse(lastBody.split('\n')[1]!), {
+      day: '2025-01-13',
+      count: 20_101,
+      ms: 5,
+      own: 7,
+      new_at: '1970-01-01T00:00:00.000001Z',
+      lines: [{ at: '1970-01-01T00:00:01.000001Z' }, { at: null }],
+    })
+  }
+  const infinite = new Struct(schema, value.values.with(4, 9_223_372_036_825_200_000n))
+  await assert.rejects(put({}, 'a', infinite), /offset 0.*new_at.*infinite/)
+  mappings = undefined
+  assert.equal(await put({ 'schema.ignore': 'true' }, 'a', value), 'a')
 })

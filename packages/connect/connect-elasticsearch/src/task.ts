@@ -3,6 +3,8 @@ import type { Properties, Schema, SinkRecord, SinkTask, SinkTaskContext } from '
 import { HttpClient, retrying, statusText } from '@samsa/connect-http'
 import type { HttpResponse } from '@samsa/connect-http'
 import { basicAuthorization, proxyUrl, unlessThrown } from '@samsa/stdx'
+import { dateConversion, hasOtherUnits } from './dates.ts'
+import type { Conversion } from './dates.ts'
 import { buildAction } from './documents.ts'
 import type { Action } from './documents.ts'
 import { missingMapping } from './mappings.ts'
@@ -25,6 +27,7 @@ interface BulkResponse {
 const MALFORMED = /parsing|parse|mapper|mapping|illegal_argument/
 /** The reasons with which those blame the index: an alias, a data stream or a missing pipeline. */
 const OF_INDEX = /^(no write index|only write ops with an op_type of create|pipeline with id)/
+const FORBIDDEN = 403
 const TOO_LARGE = 413
 
 /** `put` returns when the server has acknowledged its records, so nothing is buffered. */
@@ -33,8 +36,8 @@ export class ElasticsearchTask implements SinkTask {
   readonly #context: SinkTaskContext
   readonly #client: HttpClient
   readonly #headers: Properties
-  /** The indexes that have the fields of a schema. */
-  readonly #mapped = new WeakMap<Schema, Set<string>>()
+  /** The indexes that are prepared for a schema, each with the conversion that its dates need. */
+  readonly #prepared = new WeakMap<Schema, Map<string, Conversion | undefined>>()
   readonly #existing = new Set<string>()
   #node: number
 
@@ -69,9 +72,11 @@ export class ElasticsearchTask implements SinkTask {
   async put(records: readonly SinkRecord[]): Promise<void> {
     const batch: Action[] = []
     let bytes = 0
-    for (const action of records.flatMap((record) => this.#actionOf(record) ?? [])) {
-      if (this.#config['external.resource.usage'] !== 'DISABLED') await this.#requireIndex(action)
-      await this.#prepareIndex(action)
+    for (const plain of records.flatMap((record) => this.#actionOf(record) ?? [])) {
+      if (this.#config['external.resource.usage'] !== 'DISABLED') await this.#requireIndex(plain)
+      const dates = await this.#prepareIndex(plain)
+      const action = dates ? this.#actionOf(plain.record, dates) : plain
+      if (action === undefined) continue
       batch.push(action)
       bytes += Buffer.byteLength(action.lines)
       if (batch.length < this.#config['batch.size'] && bytes < this.#config['bulk.size.bytes'])
@@ -82,9 +87,9 @@ export class ElasticsearchTask implements SinkTask {
     if (batch.length > 0) await this.#write(batch)
   }
 
-  #actionOf(record: SinkRecord): Action | undefined {
+  #actionOf(record: SinkRecord, dates?: Conversion): Action | undefined {
     try {
-      const action = buildAction(this.#config, record)
+      const action = buildAction(this.#config, record, dates)
       if (action === undefined)
         this.#context.skip(record, 'They are tombstones that are ignored or name no document')
       return action
@@ -112,31 +117,50 @@ export class ElasticsearchTask implements SinkTask {
     this.#existing.add(index)
   }
 
-  /**
-   * Creates the index, so that its templates apply, and then maps the fields that it does not have.
-   */
-  async #prepareIndex({ index, record: { topic, valueSchema: schema } }: Action): Promise<void> {
-    if (schema?.type !== 'struct' || this.#mapped.get(schema)?.has(index)) return
-    if (this.#config['schema.ignore'] || this.#config['topic.schema.ignore'].includes(topic)) return
-    const path = encodeURIComponent(index)
-    await retrying(this.#config, this.#context, async () => {
-      if ((await this.#send('HEAD', path)).status === 404) {
-        const created = await this.#send('PUT', path, '{}')
-        if (!created.text.includes('resource_already_exists_exception')) succeeded(created)
+  /** Maps the fields that the index lacks. Returns the conversion that its dates need. */
+  async #prepareIndex({ index, record }: Action): Promise<Conversion | undefined> {
+    const { topic, valueSchema: schema } = record
+    if (schema?.type !== 'struct') return undefined
+    const prepared = this.#prepared.get(schema) ?? new Map<string, Conversion | undefined>()
+    if (prepared.has(index)) return prepared.get(index)
+    const ignoresSchema =
+      this.#config['schema.ignore'] || this.#config['topic.schema.ignore'].includes(topic)
+    if (ignoresSchema && !hasOtherUnits(schema)) return undefined
+    const dates = await retrying(this.#config, this.#context, async () => {
+      const response = await this.#requestMapping(index)
+      if (ignoresSchema && response.status === FORBIDDEN) {
+        const message = `The user may not create ${index} or read its mapping. If that has fields of the type date, they take days and microseconds for milliseconds.`
+        this.#context.warning('mapping', message)
+        return undefined
       }
-      const [existing] = Object.values<{ mappings: Mapping }>(
-        JSON.parse(succeeded(await this.#send('GET', `${path}/_mapping`))),
-      )
-      const missing = missingMapping(schema, existing?.mappings)
-      const response =
-        missing && (await this.#send('PUT', `${path}/_mapping`, JSON.stringify(missing)))
-      if (response?.status === 400)
-        this.#context.log.warn('The index rejects the mapping of a schema', {
-          reason: statusText(response),
-        })
-      else if (response !== undefined) succeeded(response)
+      const [existing] = Object.values<{ mappings: Mapping }>(JSON.parse(succeeded(response)))
+      if (!ignoresSchema) await this.#addMapping(index, missingMapping(schema, existing?.mappings))
+      return dateConversion(schema, existing?.mappings ?? {})
     })
-    this.#mapped.set(schema, (this.#mapped.get(schema) ?? new Set<string>()).add(index))
+    this.#prepared.set(schema, prepared.set(index, dates))
+    return dates
+  }
+
+  /** First creates a missing index, so that its templates apply. Returns a failure of either. */
+  async #requestMapping(index: string): Promise<HttpResponse> {
+    const path = encodeURIComponent(index)
+    if ((await this.#send('HEAD', path)).status === 404) {
+      const created = await this.#send('PUT', path, '{}')
+      const exists = created.text.includes('resource_already_exists_exception')
+      if (created.status !== 200 && !exists) return created
+    }
+    return await this.#send('GET', `${path}/_mapping`)
+  }
+
+  async #addMapping(index: string, missing: Mapping | undefined): Promise<void> {
+    if (missing === undefined) return
+    const path = `${encodeURIComponent(index)}/_mapping`
+    const response = await this.#send('PUT', path, JSON.stringify(missing))
+    if (response.status === 400)
+      this.#context.log.warn('The index rejects the mapping of a schema', {
+        reason: statusText(response),
+      })
+    else succeeded(response)
   }
 
   /** The retries begin anew whenever the server has taken some of the actions. */

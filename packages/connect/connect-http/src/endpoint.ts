@@ -5,6 +5,7 @@ import { OAuthSession } from '@samsa/ports/oauth'
 import { proxyUrl } from '@samsa/stdx'
 import { BusyError, HttpClient, retrying, retrySettings, statusText } from './client.ts'
 import type { HttpRequest, HttpResponse } from './client.ts'
+import { combineHeaders } from './headers.ts'
 
 const HEADER = /^([\w-]+)\s*:\s*([ -~]*)$/
 
@@ -101,8 +102,11 @@ export class Endpoint {
     this.#context = context
     const proxy = proxyUrl(config['http.proxy.host'], config['http.proxy.port'])
     this.#client = new HttpClient(context, 'http.', config['http.timeout'] * 1000, proxy)
-    this.#headers = Object.fromEntries(
-      config['http.headers.additional'].map((header) => HEADER.exec(header)?.slice(1) ?? []),
+    this.#headers = combineHeaders(
+      config['http.headers.additional'].map((header) => {
+        const [, name = '', value = ''] = HEADER.exec(header) ?? []
+        return [name, value]
+      }),
     )
     const id = config['oauth2.client.id']
     const secret = config['oauth2.client.secret'] ?? ''

@@ -4,6 +4,7 @@ import type { ConfigOf, Properties } from '@samsa/connect'
 import { messageOf } from '@samsa/stdx'
 import { replacer } from '@samsa/values/regex'
 import { retrySettings } from '../client.ts'
+import { combineHeaders } from '../headers.ts'
 
 const { read, harmless, unused, unsupported } = otherKeys
 
@@ -188,11 +189,11 @@ const split = (list: string, separator: string): string[] =>
 /** With names in lower case. Throws a SyntaxError, which does not quote the list. */
 export function parseHeaders(list: string, separator: string): Properties {
   const entries = split(list, separator).filter((header) => header.trim() !== '')
-  return Object.fromEntries(
+  return combineHeaders(
     entries.map((header) => {
       const [, name, value = ''] = HEADER.exec(header) ?? []
       if (name === undefined) throw new SyntaxError('Expected name:value for each header')
-      return [name.toLowerCase(), value]
+      return [name, value]
     }),
   )
 }

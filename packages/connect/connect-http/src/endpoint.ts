@@ -69,6 +69,20 @@ export function endpointProblems(config: EndpointConfig): Record<string, string>
   return problems
 }
 
+/** `keys` has the keys that each value of `typeKey` needs. Warns about those of other values. */
+export function warnAboutCredentials<Key extends string>(
+  { warning }: TaskContext,
+  config: Readonly<Record<Key, unknown>>,
+  typeKey: Key,
+  keys: Readonly<Record<string, readonly Key[]>>,
+): void {
+  for (const [type, needed] of Object.entries(keys)) {
+    const unused = type === config[typeKey] ? undefined : needed.find((key) => config[key])
+    if (unused !== undefined)
+      warning(unused, `The key ${unused} has no effect without ${typeKey}=${type}.`)
+  }
+}
+
 export const isSuccess = ({ status }: HttpResponse): boolean => status >= 200 && status < 300
 
 export function jsonOf({ target, text }: HttpResponse): Value {
@@ -100,6 +114,7 @@ export class Endpoint {
   constructor(config: EndpointConfig, context: TaskContext) {
     this.#config = config
     this.#context = context
+    warnAboutCredentials(context, config, 'http.authorization.type', neededKeys)
     const proxy = proxyUrl(config['http.proxy.host'], config['http.proxy.port'])
     this.#client = new HttpClient(context, 'http.', config['http.timeout'] * 1000, proxy)
     this.#headers = combineHeaders(

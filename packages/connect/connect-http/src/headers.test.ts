@@ -46,3 +46,12 @@ test('a header that is configured twice has both values', async () => {
   ])
     assert.partialDeepStrictEqual((await send(properties)).headers, { prefer: 'a, b' })
 })
+
+test('credentials that are not sent cause a warning', async () => {
+  const fixed = { 'http.url': ADDRESS, 'http.headers.authorization': 'Bearer x' }
+  const basic = { 'http.api.url': ADDRESS, 'connection.user': 'ann' }
+  assert.match((await send(fixed)).warnings, /http.headers.authorization.*=static/)
+  assert.match((await send(basic)).warnings, /connection.user.*auth.type=BASIC/)
+  assert.equal((await send({ ...fixed, 'http.authorization.type': 'static' })).warnings, '')
+  assert.equal((await send({ ...basic, 'auth.type': 'basic' })).warnings, '')
+})

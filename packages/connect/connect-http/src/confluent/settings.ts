@@ -211,7 +211,7 @@ export function parseReplacements(config: Config): ReturnType<typeof replacer>[]
   return patterns.map((pattern, index) => replacer(pattern, replacements[index] ?? ''))
 }
 
-const neededKeys = {
+export const neededKeys = {
   NONE: [],
   BASIC: ['connection.user'],
   OAUTH2: ['oauth2.token.url', 'oauth2.client.id', 'oauth2.client.secret'],

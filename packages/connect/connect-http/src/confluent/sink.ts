@@ -4,11 +4,11 @@ import { OAuthSession } from '@samsa/ports/oauth'
 import { proxyUrl, basicAuthorization, partitionKey, partitionName } from '@samsa/stdx'
 import { BusyError, HttpClient, isBusy, retrying, statusText } from '../client.ts'
 import type { HttpRequest, HttpResponse } from '../client.ts'
-import { isSuccess, postToProvider } from '../endpoint.ts'
+import { isSuccess, postToProvider, warnAboutCredentials } from '../endpoint.ts'
 import { Reporter, workerTopics } from './reporter.ts'
 import { RequestFormat } from './requests.ts'
 import type { Item } from './requests.ts'
-import { findProblems, otherSinkKeys, parseHeaders, settings } from './settings.ts'
+import { findProblems, neededKeys, otherSinkKeys, parseHeaders, settings } from './settings.ts'
 import type { Config } from './settings.ts'
 
 /** A report has the start of a request or a response, so that it fits into a record. */
@@ -26,6 +26,7 @@ export const confluentHttpSink = sinkConnector({
   validate: findProblems,
   stateTopics: workerTopics,
   async task(config, context): Promise<SinkTask> {
+    warnAboutCredentials(context, config, 'auth.type', neededKeys)
     const reporter = new Reporter(config, context)
     const task = new ConfluentSinkTask(config, context, reporter)
     await reporter.open()

@@ -46,6 +46,14 @@ export function logged(topic: string, lsn: number, id: number, after: Value): En
 
 /** What a sink must do on every database. */
 export const sinkChecks: Readonly<Record<string, Check>> = {
+  async 'fields of a primary key without a mode cause a warning'(rig) {
+    const config = { 'insert.mode': 'insert', 'delete.enabled': 'false', 'pk.fields': 'id' }
+    await rig.sink(config)
+    assert.equal(rig.warnings.size, 0)
+    await rig.sink({ ...config, 'primary.key.mode': 'none' })
+    assert.match([...rig.warnings.values()].join(), /no effect.*primary.key.mode/)
+  },
+
   async 'the database does not guess a time from the digits of another type'(rig) {
     // SQLite stores them as they are.
     if (rig.product === 'sqlite') return

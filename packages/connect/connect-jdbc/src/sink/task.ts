@@ -13,8 +13,12 @@ import { RowWriter } from './writer.ts'
 const BUSY_RECORDS = 500
 const TOO_WIDE =
   'The offsets cannot describe this many columns, so a column that is dropped or retyped around a restart goes unnoticed. Use field.include.list, or a topic for each table.'
+const NO_KEY_MODE =
+  'primary.key.fields or pk.fields has no effect, and a new table gets no primary key: set primary.key.mode or pk.mode.'
 
 export async function startSink(options: SinkOptions, context: SinkTaskContext): Promise<SinkTask> {
+  if (options.keyMode === 'none' && options.keyFields.length > 0)
+    context.warning('key', NO_KEY_MODE)
   const session = new Session({ ...options, readOnly: false }, context)
   // A wrong address or password should show before the first record.
   await session.run(async () => {})

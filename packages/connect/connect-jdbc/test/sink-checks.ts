@@ -79,6 +79,18 @@ export const sinkChecks: Readonly<Record<string, Check>> = {
     assert.deepEqual(await rig.rows(), ['1|2024-01-31|10:11:12|null'])
   },
 
+  async 'the bytes of a decimal without its scale are not taken for a number'(rig) {
+    if (rig.product === 'sqlite') return
+    await rig.sql('CREATE TABLE $t (id INT PRIMARY KEY, price DECIMAL(9, 2), rate FLOAT)')
+    // 125.94, and also the text 12.
+    const unscaled = Buffer.of(0x31, 0x32)
+    for (const name of ['price', 'rate']) {
+      const put = await rig.sink()
+      await assert.rejects(put([[1, row({ [name]: [Schema.bytes(), unscaled] })]]), /misread bytes/)
+    }
+    assert.deepEqual(await rig.rows(), [])
+  },
+
   async 'a logical type of Avro gets its column, and fills an older one as it is stored'(rig) {
     const micros = Schema.int64({ logical: { kind: 'timestamp', unit: 'micros' } })
     const optionalMicros = { ...micros, optional: true }

@@ -22,11 +22,14 @@ export function compileCheck(
   types: readonly FieldType[],
   rounds = false,
 ): (row: Row) => void {
-  const timeIndexes = [...columns.keys()].filter((index) => {
-    const { capacity, isGenerated } = columns[index]!
-    const isTime = /^(date|time)/.test(capacity?.kind ?? '')
-    return isTime && !isGenerated
-  })
+  const indexesOf = (kinds: RegExp): number[] =>
+    columns.flatMap(({ capacity, isGenerated }, index) =>
+      !isGenerated && kinds.test(capacity?.kind ?? '') ? index : [],
+    )
+  const timeIndexes = indexesOf(/^(date|time)/)
+  const bytesForNumbers = indexesOf(/^(decimal|float)/).filter(
+    (index) => types[index]!.kind === 'bytes' && columns[index]!.type !== 'vector',
+  )
   const checks = columns.flatMap((column, index) => {
     const { capacity, isGenerated } = column
     if (capacity === undefined || isGenerated) return []
@@ -39,6 +42,7 @@ export function compileCheck(
   })
   return (row) => {
     for (const index of timeIndexes) checkTime(columns[index]!, row[index] ?? null)
+    for (const index of bytesForNumbers) if (row[index] !== null) rejectBytes(columns[index]!)
     for (const { column, index, holds } of checks) {
       if (holds(row[index] ?? null)) continue
       const error = new DataError(explain(column, row[index] ?? null))
@@ -67,6 +71,13 @@ function checkTime(column: Column, cell: Cell): void {
   if (!isNumber || (hasDate && spelledOut.test(String(cell)))) return
   throw new DataError(
     `The column ${name} (${type}) would misread a number without a unit: use the transform TimestampConverter, or send text`,
+  )
+}
+
+/** They are usually a decimal that has lost its schema, and with that its scale. */
+function rejectBytes({ name, type }: Column): never {
+  throw new DataError(
+    `The column ${name} (${type}) would misread bytes as a number: give the field the type Decimal`,
   )
 }
 

@@ -208,14 +208,11 @@ export function readSettings(
       : [...new Set([topics ?? partitions.map(({ topic }) => topic)].flat())]
   const id = given.id ?? (topics instanceof RegExp ? String(topics) : topicNames.join(','))
   toolkit.checkOptions(`Listener ${id}`, given, [...defaultNames, ...ownNames])
-  const consumer = Object.entries({ ...defaults.consumer, ...given.consumer }).map(
-    ([name, value]) => [camelName(name), value],
-  )
   const groupId = given.groupId ?? defaultGroupId ?? ''
   const settings = {
     ...defaults,
-    ...given,
-    consumer: Object.fromEntries(consumer),
+    ...givenSettings(given),
+    consumer: { ...givenSettings(defaults.consumer), ...givenSettings(given.consumer) },
     id,
     groupId,
     topicNames,
@@ -224,6 +221,12 @@ export function readSettings(
   const problem = findProblem(settings)
   if (problem !== undefined) throw new TypeError(`Listener ${id}: ${problem}`)
   return settings
+}
+
+/** With names in camel case, and without undefined values, which would hide a default. */
+export function givenSettings<Settings extends object>(settings: Settings | undefined): Settings {
+  const entries = Object.entries(settings ?? {}).filter(([, value]) => value !== undefined)
+  return Object.fromEntries(entries.map(([name, value]) => [camelName(name), value])) as Settings
 }
 
 function findProblem(settings: ListenerSettings): string | undefined {

@@ -14,7 +14,7 @@ import type { ListenerEvent } from './events.ts'
 import { Formats } from './formats.ts'
 import { Listener } from './listener.ts'
 import type { ListenerStatus } from './listener.ts'
-import { defaultNames, readSettings } from './listener-options.ts'
+import { defaultNames, givenSettings, readSettings } from './listener-options.ts'
 import type { ListenerOptions, ListenerSettings } from './listener-options.ts'
 import { Producers } from './producers.ts'
 import type { HandlerOf } from './record-types.ts'
@@ -71,7 +71,11 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
       ...(options.logger !== undefined && { logger: clientLogger(logger) }),
       ...client,
     })
-    const formats = new Formats(options.schemas, producer)
+    const formats = new Formats(
+      options.schemas,
+      producer,
+      givenSettings(options.listeners?.consumer),
+    )
     const { keySerializer, valueSerializer } = formats
     const { clock, random } = client.world ?? createNodeWorld()
     this.kafka = kafka

@@ -39,15 +39,19 @@ export interface Deserializers {
 export class Formats {
   readonly keySerializer: Serializer<unknown>
   readonly valueSerializer: Serializer<unknown>
+  /** For the records that the template reads: replies, and those of `receive`. */
+  readonly templateDeserializers: Deserializers
   readonly #schemas: TopicSerdes | undefined
 
   constructor(
     schemas: TopicSerdes | undefined,
     { keySerializer = 'string', valueSerializer = 'json' }: ProducerConfig<never, never>,
+    consumer: NonNullable<ListenerOptions['consumer']>,
   ) {
     this.#schemas = schemas
     this.keySerializer = this.#serializer(keySerializer)
     this.valueSerializer = this.#serializer(valueSerializer)
+    this.templateDeserializers = this.deserializers({ consumer }, (topic) => topic)
   }
 
   /** Throws if the topic has an invalid schema. */

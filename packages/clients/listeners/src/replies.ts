@@ -244,9 +244,8 @@ export class ReplyInbox {
     const topic = this.#topic
     await topics.ensure(topic)
     this.#closing.signal.throwIfAborted()
-    const deserializers = formats.deserializers({}, () => topic)
     const consumer = (this.#consumer ??= kafka.consumer<unknown, unknown>({
-      ...deserializers,
+      ...formats.templateDeserializers,
       isolationLevel: 'read_committed',
       autoOffsetReset: 'earliest',
     }))

@@ -137,9 +137,8 @@ export class KafkaTemplate<Topics extends TopicMap = TopicMap> {
     { timeoutMs = 5000, signal }: OperationOptions = {},
   ): Promise<AnyRecord | undefined> {
     const { kafka, formats } = this.#environment
-    const deserializers = formats.deserializers({}, (topic) => topic)
     await using consumer = kafka.consumer<unknown, unknown>({
-      ...deserializers,
+      ...formats.templateDeserializers,
       autoOffsetReset: 'latest',
       allowAutoCreateTopics: false,
     })

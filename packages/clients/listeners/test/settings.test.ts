@@ -12,3 +12,17 @@ test('an option that is undefined leaves its default in place', async (t) => {
   await app.start()
   await until(() => listener.status().state === 'failed')
 })
+
+test("replies and received records are read with the application's deserializers", async (t) => {
+  const { application } = await fixture(t)
+  const app = application({
+    replyTopic: 'replies',
+    producer: { valueSerializer: 'string' },
+    listeners: { consumer: { valueDeserializer: 'string' } },
+  })
+  app.listen({ topics: 'orders', replyTo: true }, ({ value }) => value)
+  await app.start()
+  assert.equal((await app.template.request({ topic: 'orders', value: '1.10' })).value, '1.10')
+  const received = await app.template.receive({ topic: 'orders', partition: 0, offset: 0 })
+  assert.equal(received?.value, '1.10')
+})

@@ -1,5 +1,6 @@
 import type { KafkaConfig, ProducerConfig } from '@samsa/client'
 import type { TopicMap, TopicSerdes } from '@samsa/serde'
+import { givenSettings } from './listener-options.ts'
 import type { ListenerDefaults } from './listener-options.ts'
 import type { ReplyHeaderNames } from './replies.ts'
 import type { DeclaredTopic } from './topic-setup.ts'
@@ -79,3 +80,24 @@ export const applicationOptionNames: readonly (keyof ApplicationOptions)[] = [
   'shutdownTimeoutMs',
   'logger',
 ]
+
+/** The settings for which the application has defaults of its own, and where they belong. */
+const OWN_SETTINGS = {
+  producer: ['keySerializer', 'valueSerializer'],
+  'listeners.consumer': [
+    'keyDeserializer',
+    'valueDeserializer',
+    'autoOffsetReset',
+    'isolationLevel',
+  ],
+}
+
+/** A client accepts the settings of its producers and consumers too. Throws a TypeError. */
+export function checkClientSettings(client: KafkaConfig): void {
+  const given = givenSettings(client)
+  for (const [option, names] of Object.entries(OWN_SETTINGS)) {
+    const name = names.find((candidate) => candidate in given)
+    if (name !== undefined)
+      throw new TypeError(`${name} has no effect in the option client: set it in ${option}`)
+  }
+}

@@ -6,7 +6,7 @@ import { retry, sleep } from '@samsa/ports'
 import type { Logger, RetryPolicy } from '@samsa/ports'
 import type { TopicMap } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
-import { applicationOptionNames } from './application-options.ts'
+import { applicationOptionNames, checkClientSettings } from './application-options.ts'
 import type { ApplicationLogger, ApplicationOptions } from './application-options.ts'
 import type { Handler } from './deliveries.ts'
 import type { Environment } from './environment.ts'
@@ -66,7 +66,9 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
         "Set the option client, for example { bootstrapServers: 'localhost:9092' }",
       )
     const headerNames = replyHeaderNames(options.replyHeaders)
-    const { client, producer = {}, logger = console } = options
+    const { client, logger = console } = options
+    checkClientSettings(client)
+    const producer = givenSettings(options.producer)
     const kafka = new Kafka({
       ...(options.logger !== undefined && { logger: clientLogger(logger) }),
       ...client,

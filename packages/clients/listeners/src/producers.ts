@@ -76,7 +76,7 @@ export class Producers {
     config: ProducerConfig<unknown, unknown>,
     { transactionalIdPrefix, maxOpenTransactions = MAX_OPEN_TRANSACTIONS }: PoolOptions,
   ) {
-    if ((config.transactionalId ?? config['transactional.id']) !== undefined)
+    if (config.transactionalId !== undefined)
       throw new TypeError(
         'Set transactionalIdPrefix of the application in place of transactionalId of its producer',
       )

@@ -26,3 +26,20 @@ test("replies and received records are read with the application's deserializers
   const received = await app.template.receive({ topic: 'orders', partition: 0, offset: 0 })
   assert.equal(received?.value, '1.10')
 })
+
+test("the producer's serializers may have Kafka's names", async (t) => {
+  const { kafka, application } = await fixture(t)
+  const app = application({
+    producer: { 'key.serializer': 'json', 'value.serializer': 'string' },
+  })
+  await app.template.send({ topic: 'orders', key: 'k', value: 'v' })
+  assert.partialDeepStrictEqual(await kafka.records('orders'), [{ key: '"k"', value: 'v' }])
+})
+
+test('a setting of the client that the application would replace is rejected', async (t) => {
+  const { application } = await fixture(t)
+  const create = (settings: object) => () =>
+    application({ client: { bootstrapServers: 'localhost:1', ...settings } })
+  assert.throws(create({ 'auto.offset.reset': 'latest' }), /set it in listeners.consumer/)
+  assert.throws(create({ valueSerializer: 'string' }), /set it in producer/)
+})

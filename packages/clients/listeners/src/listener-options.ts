@@ -4,6 +4,7 @@ import * as toolkit from '@samsa/client/toolkit'
 import type { StandardSchema } from '@samsa/serde'
 import { camelName } from '@samsa/settings'
 import { invalidTopicName } from '@samsa/stdx'
+import { planRounds } from './retry-topics.ts'
 import type { RetryTopicOptions } from './retry-topics.ts'
 
 export type AnyRecord = ConsumerRecord<unknown, unknown>
@@ -218,8 +219,14 @@ export function readSettings(
     topicNames,
   }
   toolkit.checkFlags(`Listener ${id}`, settings, FLAGS)
-  const problem = findProblem(settings)
+  const problem = findProblem(settings) ?? findTypeProblem(settings) ?? findIgnored(given, settings)
   if (problem !== undefined) throw new TypeError(`Listener ${id}: ${problem}`)
+  toolkit.checkOptions(`retryBackoff of listener ${id}`, settings.retryBackoff ?? {}, [
+    'firstMs',
+    'largestMs',
+  ])
+  for (const place of partitions)
+    toolkit.checkOptions(`A partition of listener ${id}`, place, ['topic', 'partition', 'offset'])
   return settings
 }
 
@@ -258,7 +265,8 @@ function findProblem(settings: ListenerSettings): string | undefined {
     if (!Number.isInteger(value) || value < 1)
       return `${name} must be a whole number of 1 or more, not ${value}`
   }
-  if (!(retries >= 0)) return `retries must be 0 or more, not ${retries}`
+  if (!isCount(retries) && retries !== Infinity)
+    return `retries must be a whole number of 0 or more, not ${retries}`
   if (retryBackoff !== undefined && !(retryBackoff.firstMs >= 0 && retryBackoff.largestMs >= 0))
     return 'retryBackoff needs firstMs and largestMs of 0 or more'
   for (const name of ['filter', 'isRetriable'] as const)
@@ -276,6 +284,34 @@ function findProblem(settings: ListenerSettings): string | undefined {
   return findDeadLetterProblem(settings) ?? findConflict(settings)
 }
 
+const isCount = (value: number): boolean => Number.isInteger(value) && value >= 0
+
+/** These would only show later, most of them as a failure of each record. */
+function findTypeProblem(settings: ListenerSettings): string | undefined {
+  const { schema, replyTo = true, partitions = [] } = settings
+  for (const name of ['filter', 'isRetriable', 'onError'] as const)
+    if (settings[name] !== undefined && typeof settings[name] !== 'function')
+      return `${name} must be a function`
+  if (schema !== undefined && !('~standard' in Object(schema)))
+    return 'schema must be a Standard Schema, such as one of Zod or Valibot'
+  if (!partitions.every(({ offset = 0 }) => isCount(offset)))
+    return 'the offset of a partition must be a whole number of 0 or more'
+  if (replyTo === true) return undefined
+  if (typeof replyTo !== 'string') return 'replyTo must be true or the name of a topic'
+  return invalidTopicName(replyTo)
+}
+
+/** The defaults of an application need not apply to each of its listeners. */
+function findIgnored(given: ListenerOptions, settings: ListenerSettings): string | undefined {
+  if (settings.consumer?.autoCommitIntervalMs !== undefined)
+    return 'the listener commits offsets: use ackTimeMs in place of autoCommitIntervalMs'
+  if (given.ackCount !== undefined && settings.ackMode !== 'count')
+    return 'ackCount needs the ackMode count'
+  if (given.orderedBy !== undefined && settings.shareGroup === true)
+    return 'shareGroup cannot be combined with orderedBy'
+  return undefined
+}
+
 /** The topic is created at the first failure, which is too late to learn that it cannot be. */
 function findDeadLetterProblem(settings: ListenerSettings): string | undefined {
   const { deadLetterTopic: given, topicNames } = settings
@@ -283,9 +319,13 @@ function findDeadLetterProblem(settings: ListenerSettings): string | undefined {
   if (given !== undefined && typeof given !== 'string')
     return `deadLetterTopic must be a name, a function or false, not ${String(given)}`
   if (given && topicNames.includes(given)) return `it reads its own dead letter topic ${given}`
-  const problem = (given ? [given] : topicNames.map((name) => `${name}-dlt`))
-    .map(invalidTopicName)
-    .find(Boolean)
+  const names = given ? [given] : topicNames.map((name) => `${name}-dlt`)
+  const rounds = settings.retryTopics ? planRounds(settings.id, settings.retryTopics) : []
+  const looping = rounds
+    .flatMap(({ suffix }) => topicNames.map((name) => name + suffix))
+    .find((name) => names.includes(name))
+  if (looping !== undefined) return `it would retry from its own dead letter topic ${looping}`
+  const problem = names.map(invalidTopicName).find(Boolean)
   return problem && `its dead letter topic cannot be created. ${problem}`
 }
 

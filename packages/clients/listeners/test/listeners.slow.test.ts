@@ -63,7 +63,7 @@ for (const [ackMode, expected] of [
     const options = {
       topics: 'orders',
       ackMode,
-      ackCount: 2,
+      ...(ackMode === 'count' && { ackCount: 2 }),
       ackTimeMs: 600_000,
       consumer: { maxPollRecords: 3 },
     }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { until } from '@samsa/waits'
+import type { ListenerOptions } from '../src/index.ts'
 import { fixture, numbers } from './fixture.ts'
 
 test('an option that is undefined leaves its default in place', async (t) => {
@@ -42,4 +43,30 @@ test('a setting of the client that the application would replace is rejected', a
     application({ client: { bootstrapServers: 'localhost:1', ...settings } })
   assert.throws(create({ 'auto.offset.reset': 'latest' }), /set it in listeners.consumer/)
   assert.throws(create({ valueSerializer: 'string' }), /set it in producer/)
+})
+
+test('options without an effect, or with which all records would fail, are rejected', async (t) => {
+  const app = (await fixture(t)).application()
+  const rejected = (options: object, message: RegExp): void =>
+    assert.throws(
+      () => app.listen({ topics: 'orders', ...options } as ListenerOptions, () => undefined),
+      message,
+    )
+  const fixed = (place: object) => ({
+    topics: undefined,
+    partitions: [{ topic: 'orders', partition: 0, ...place }],
+  })
+  rejected({ ackCount: 5 }, /ackCount needs the ackMode count/)
+  rejected({ consumer: { 'auto.commit.interval.ms': 5 } }, /use ackTimeMs/)
+  rejected({ shareGroup: true, orderedBy: 'partition' }, /cannot be combined with orderedBy/)
+  rejected({ retryBackoff: { firstMs: 1, largestMs: 9, multiplier: 3 } }, /no option 'multiplier'/)
+  rejected({ retries: '3' }, /retries must be a whole number/)
+  rejected({ replyTo: false }, /replyTo must be true or the name of a topic/)
+  rejected({ replyTo: 'a b' }, /Topic name is invalid/)
+  rejected({ schema: { type: 'object' } }, /schema must be a Standard Schema/)
+  rejected({ onError: 'skip' }, /onError must be a function/)
+  rejected({ filter: true }, /filter must be a function/)
+  rejected(fixed({ ofset: 3 }), /no option 'ofset'/)
+  rejected(fixed({ offset: -1 }), /offset of a partition must be/)
+  rejected({ retryTopics: { attempts: 2, suffix: '-dlt' } }, /own dead letter topic orders-dlt/)
 })

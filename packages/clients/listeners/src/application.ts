@@ -5,7 +5,7 @@ import { createNodeWorld } from '@samsa/node-runtime'
 import { retry, sleep } from '@samsa/ports'
 import type { Logger, RetryPolicy } from '@samsa/ports'
 import type { TopicMap } from '@samsa/serde'
-import { messageOf } from '@samsa/stdx'
+import { messageOf, partitionName } from '@samsa/stdx'
 import { applicationOptionNames, checkClientSettings } from './application-options.ts'
 import type { ApplicationLogger, ApplicationOptions } from './application-options.ts'
 import type { Handler } from './deliveries.ts'
@@ -157,6 +157,7 @@ export class KafkaApplication<const Topics extends TopicMap = TopicMap> implemen
         throw new TypeError(
           `Listener ${id} (${kindOf(settings)}) cannot share a group with ${other.id} (${kindOf(other)}): give it another groupId`,
         )
+      if (other.groupId === groupId) checkFixedPartitions(other, settings)
       if (other.id === id)
         throw new TypeError(`There are two listeners with the id ${id}: give one another id`)
     }
@@ -358,6 +359,18 @@ function sharedTopic(one: ListenerSettings, other: ListenerSettings): string | u
   return [...one.topicNames, ...other.topicNames].find(
     (topic) => reads(one, topic) && reads(other, topic),
   )
+}
+
+/** For two listeners of one group. No coordinator keeps them apart, except in their retry topics. */
+function checkFixedPartitions(one: ListenerSettings, other: ListenerSettings): void {
+  const taken = new Set(one.partitions?.map(partitionName))
+  const partition = other.partitions?.map(partitionName).find((name) => taken.has(name))
+  const topic = one.retryTopics && other.retryTopics && sharedTopic(one, other)
+  if (partition === undefined && !topic) return
+  const harm = partition
+    ? `overwrite each other's offsets of ${partition}`
+    : `get each other's retries of ${topic}`
+  throw new TypeError(`Listeners ${one.id} and ${other.id} would ${harm}: give one another groupId`)
 }
 
 function kindOf({ shareGroup, partitions }: ListenerSettings): string {

@@ -70,3 +70,14 @@ test('options without an effect, or with which all records would fail, are rejec
   rejected(fixed({ offset: -1 }), /offset of a partition must be/)
   rejected({ retryTopics: { attempts: 2, suffix: '-dlt' } }, /own dead letter topic orders-dlt/)
 })
+
+test('listeners of a group with fixed partitions share no offsets and no retries', async (t) => {
+  const app = (await fixture(t)).application()
+  const listen = (id: string, partition: number, options: ListenerOptions = {}): unknown =>
+    app.listen({ id, partitions: [{ topic: 'orders', partition }], ...options }, () => undefined)
+  listen('a', 0, { retryTopics: {} })
+  listen('b', 1)
+  assert.throws(() => listen('c', 1), /b and c would overwrite each other's offsets of orders-1/)
+  assert.throws(() => listen('d', 2, { retryTopics: {} }), /a and d would get each other's retries/)
+  listen('e', 0, { groupId: 'other', retryTopics: {} })
+})

@@ -105,8 +105,10 @@ export class Formats {
     given: Deserializer<unknown> | DeserializerName,
     originOf: (topic: string) => string,
   ): Deserializer<unknown> {
-    const plain: Deserializer<unknown> =
+    const chosen: Deserializer<unknown> =
       typeof given === 'string' ? builtIn(deserializers, given) : given
+    const mayShareBytes = typeof given !== 'string' || chosen === deserializers.buffer
+    const plain = mayShareBytes ? fromCopy(chosen) : chosen
     if (this.#schemas === undefined && typeof given === 'string') return plain
     const atOrigin = (context: DeserializerContext): DeserializerContext => ({
       ...context,
@@ -130,6 +132,15 @@ function builtIn<Table extends object>(
 ): Table[keyof Table] {
   if (Object.hasOwn(table, name)) return table[name]
   throw new TypeError(`'${name}' is neither a function nor one of ${Object.keys(table).join(', ')}`)
+}
+
+/**
+ * Retries and dead letters need the fetched bytes, so a handler must not be able to change them.
+ * A deserializer with `prepare` may recognize its bytes by their place in memory.
+ */
+function fromCopy(read: Deserializer<unknown>): Deserializer<unknown> {
+  if (read.prepare !== undefined) return read
+  return (bytes, context) => read(bytes && Buffer.from(bytes), context)
 }
 
 function validated(

@@ -67,3 +67,19 @@ test('requests with one object have the values that it had', async (t) => {
     [{ n: 1 }, { n: 2 }],
   )
 })
+
+for (const valueDeserializer of ['buffer', (bytes: Buffer | null) => bytes?.subarray()] as const)
+  test(`changed bytes reach no retry and no dead letter, with a ${typeof valueDeserializer} as the deserializer`, async (t) => {
+    const { kafka, application } = await fixture(t)
+    await kafka.produce('orders', 'abc')
+    const app = application()
+    const seen: string[] = []
+    app.listen({ topics: 'orders', consumer: { valueDeserializer } }, ({ value }) => {
+      seen.push(String(value))
+      if (Buffer.isBuffer(value)) value.fill(0)
+      throw new Error('the bank is closed')
+    })
+    await app.start()
+    const [letter] = await kafka.records('orders-dlt', { atLeast: 1 })
+    assert.deepEqual([...seen, letter?.value], ['abc', 'abc', 'abc', 'abc'])
+  })

@@ -297,9 +297,10 @@ export class Deliveries {
     if (named === undefined || index < 0) return [{ ...call, failed: { error } }]
     const isUnread = named instanceof UnreadRecordError
     const isUndone = isUnread || this.#runtime.settings.transactional === true
+    const failed = { ...slice(call, index, index + 1), failed: { error: named.cause } }
     return [
       ...(isUndone ? [slice(call, 0, index)] : []),
-      { ...slice(call, index, index + 1), failed: { error: named.cause } },
+      ...(named.isHandled ? [] : [failed]),
       // A check after each failure would deserialize all the rest again.
       { ...slice(call, index + 1), retries: 0, isChecked: !isUnread },
     ]

@@ -146,6 +146,8 @@ export interface ListenerOptions extends ListenerDefaults {
  */
 export class BatchFailedError extends Error {
   readonly record: Pick<AnyRecord, 'offset'>
+  /** @internal An exception filter of Nest has dealt with the record, but not with those after it. */
+  isHandled = false
 
   constructor(record: Pick<AnyRecord, 'offset'>, cause: unknown) {
     super(`The record at offset ${record.offset} has failed`, { cause })

@@ -1,5 +1,6 @@
 import { ContextIdFactory } from '@nestjs/core'
 import type { ContextId, DiscoveryService, ExternalContextCreator, ModuleRef } from '@nestjs/core'
+import { BatchFailedError } from '@samsa/listeners'
 import type { ListenerContext } from '@samsa/listeners'
 import { isObservable, lastValueFrom } from 'rxjs'
 
@@ -87,7 +88,12 @@ export function createHandler(
           if (!result) throw error
           return result
         }
-        if (context.afterAbort === undefined) return await applyFilters()
+        if (context.afterAbort === undefined) {
+          const result = await applyFilters()
+          if (!(Array.isArray(input) && error instanceof BatchFailedError)) return result
+          // The method has not come to the rest of the batch.
+          throw Object.assign(new BatchFailedError(error.record, error.cause), { isHandled: true })
+        }
         // Within the method's transaction, a filter would commit what was sent before the error.
         context.afterAbort(applyFilters)
         throw error

@@ -22,6 +22,7 @@ import { APP_FILTER, NestFactory } from '@nestjs/core'
 import { defer, map, of, throwError } from 'rxjs'
 import { z } from 'zod'
 import {
+  BatchFailedError,
   KafkaApplication,
   KafkaHealthIndicator,
   KafkaListener,
@@ -402,4 +403,24 @@ test('a filter does not cost the other records of a batch their results', async 
   await broker.produce('orders', ['1', '2', '3'])
   const records = await broker.records('out', { atLeast: 2, isolation: 'read_committed' })
   assert.equal(records.map(({ value }) => value).join(), '1,3')
+})
+
+test('the records behind one that a filter has handled are delivered again', async (t) => {
+  const handled: number[] = []
+  class Orders {
+    placed(records: Received[]): void {
+      for (const record of records) {
+        if (record.value === 2) throw new BatchFailedError(record, new Error('bad'))
+        handled.push(record.value)
+      }
+    }
+  }
+  const listener = KafkaListener({ topics: 'orders', batch: true })
+  decorate(Orders, 'placed', listener, UseFilters({ catch: () => true }))
+  const app = await start(t, ['orders'], { providers: [Orders] })
+  const { broker } = app.get(KafkaTester)
+  await broker.produce('orders', ['1', '2', '3'])
+  await broker.groups.caughtUp('shop', 'orders')
+  assert.deepEqual(handled, [1, 3])
+  assert.equal(app.get(KafkaApplication).listener('Orders.placed').status().counts.deadLetters, 0)
 })

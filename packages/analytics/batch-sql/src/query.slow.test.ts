@@ -203,6 +203,18 @@ describe('queries', { concurrency: 2 }, () => {
     assert.deepEqual((await query('select sum(price) from prices', { sample: 2 })).rows, ['6.5'])
   })
 
+  test('a late value of another type gives the same result as a sampled one', async () => {
+    const time = '"2026-01-01T00:00:00Z"'
+    const usual = `{"s":"a","t":${time},"o":{"t":${time}},"u":${time}}`
+    const odd = '{"s":true,"t":1700000000000000000,"o":{"t":{"seconds":5}},"u":"infinity"}'
+    await kafka.produce('odd', [usual, odd, usual])
+    const sql = 'select typeof(s), typeof(u), s, t, o.t, u from odd where _offset = 1'
+    for (const sample of [2, 3])
+      assert.deepEqual((await query(sql, { sample })).rows, [
+        'JSON|VARCHAR|true|1700000000000000000|{"seconds":5}|infinity',
+      ])
+  })
+
   test('a field that is null in the sample gets its type later, and a rounded id is named', async () => {
     const values = ['null,"id":0.5', '9,"id":9007199254740993', '100', 'null']
     await kafka.produce(

@@ -132,11 +132,11 @@ function setIfFits(cells: Cells, row: number, cell: unknown): boolean {
 
 /** The usual values of a type are copied. For the others, only this field is parsed. */
 function jsonReader(
-  { name, type, field }: TopicColumn,
+  { name, type, field, isInferred }: TopicColumn,
   cells: Cells,
   values: PartDecoder,
 ): ReadJson {
-  const convert = cellConverter(type)
+  const convert = cellConverter(type, { isInferred })
   function parse(row: number, json: JsonScanner): boolean {
     const start = json.at
     json.skip()

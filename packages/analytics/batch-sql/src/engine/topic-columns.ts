@@ -13,6 +13,8 @@ export interface TopicColumn {
   readonly name: string
   /** It is widened when a value does not fit. */
   type: ColumnType
+  /** No schema in the sample has a part in its type. */
+  readonly isInferred: boolean
   /** Its name in the value, if it is a field of that. */
   readonly field: string | undefined
   /** `fields` is the decoded value, if the column is one of its fields. */
@@ -38,6 +40,7 @@ export class TopicColumns {
    */
   #objectType: ColumnType = 'unknown'
   #otherType: ColumnType = 'unknown'
+  #hasSchema = false
 
   /** `_value` repeats the fields, so with those it only exists if `hasValue`. */
   constructor(
@@ -58,7 +61,9 @@ export class TopicColumns {
         if (this.sampled >= sampleSize) break
       }
     if (this.sampled === 0) {
-      this.#addValueType(this.values.registeredType() ?? 'unknown')
+      const registered = this.values.registeredType()
+      this.#hasSchema = registered !== undefined
+      this.#addValueType(registered ?? 'unknown')
       if (this.#objectType !== 'unknown') this.#keyType = this.#keys.registeredType() ?? 'unknown'
     }
     if (this.#keys.detectLongs()) this.#keyType = 'bytes'
@@ -70,9 +75,11 @@ export class TopicColumns {
     const fields = isStruct(this.#objectType)
       ? this.#objectType.fields
       : new Map<string, ColumnType>()
+    const isInferred = !this.#hasSchema
     const own = (name: string, type: ColumnType, read: TopicColumn['read']): TopicColumn => ({
       name,
       type,
+      isInferred: isInferred && name === '_value',
       field: undefined,
       read,
     })
@@ -91,6 +98,7 @@ export class TopicColumns {
       this.all.push({
         name: freeName(name, taken),
         type,
+        isInferred,
         field: name,
         read: (_record, value) => read(value),
       })
@@ -109,6 +117,7 @@ export class TopicColumns {
     this.sampled++
     this.#keyType = merged(this.#keyType, typeIn(this.#keys, record))
     this.#addValueType(typeIn(this.values, record, this.#objectType))
+    this.#hasSchema ||= this.values.declaredType !== undefined
   }
 
   #addValueType(type: ColumnType): void {

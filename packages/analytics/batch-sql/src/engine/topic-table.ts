@@ -205,8 +205,9 @@ export class TopicTable implements Scannable {
       : []
     let isWidened = false
     const chunk = columns.map((column) => {
-      const { type, read } = column
-      const [convert, convertFinally] = [cellConverter(type), cellConverter(type, true)]
+      const { type, read, isInferred } = column
+      const convert = cellConverter(type, { isInferred })
+      const convertFinally = cellConverter(type, { isInferred, isFinal: true })
       const cells = records.map((record, row) => {
         let value: unknown
         try {

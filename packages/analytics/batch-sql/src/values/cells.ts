@@ -102,25 +102,46 @@ const SCALARS: Readonly<Record<Scalar, ToCell>> = {
 
 const asText: ToCell = (value) => (typeof value === 'string' ? value : printJson(value))
 
-/** With `isFinal` the type cannot be widened any more, so an unknown one takes any value as text. */
-export function cellConverter(type: ColumnType, isFinal = false): ToCell {
-  const convert = type === 'unknown' && isFinal ? asText : forPresent(type, isFinal)
+/** Without a schema, a number is neither a text nor a time. */
+const INFERRED: Readonly<Partial<Record<Scalar, ToCell>>> = {
+  string: SCALARS.unknown,
+  timestamptz(value) {
+    if (typeof value === 'string') return microsOfText(value)
+    return value instanceof Date ? SCALARS.timestamptz(value) : undefined
+  },
+}
+
+export interface CellOptions {
+  /** The type cannot be widened any more, so an unknown one takes any value as text. */
+  readonly isFinal?: boolean
+  /** The type comes from sampled values, and not from a schema. */
+  readonly isInferred?: boolean
+}
+
+export function cellConverter(type: ColumnType, options: CellOptions = {}): ToCell {
+  const convert = forPresent(type, options)
   return (value) => (value === null || value === undefined ? null : convert(value))
 }
 
 const ifAllFit = (cells: unknown[]): unknown[] | undefined =>
   cells.includes(undefined) ? undefined : cells
 
-function forPresent(type: ColumnType, isFinal: boolean): ToCell {
-  if (typeof type === 'string') return SCALARS[type]
+function forScalar(type: Scalar, { isFinal = false, isInferred = false }: CellOptions): ToCell {
+  if (isFinal && type === 'unknown') return asText
+  if (isFinal && type === 'string') return SCALARS.string
+  return (isInferred ? INFERRED[type] : undefined) ?? SCALARS[type]
+}
+
+function forPresent(type: ColumnType, options: CellOptions): ToCell {
+  if (typeof type === 'string') return forScalar(type, options)
   if (type.kind === 'decimal') return (value) => asUnscaled(value, type.precision, type.scale)
   if (type.kind === 'list') {
-    const item = cellConverter(type.items, isFinal)
+    const item = cellConverter(type.items, options)
     return (value) =>
       Array.isArray(value) ? ifAllFit(value.map((element) => item(element))) : undefined
   }
   if (type.kind === 'map') {
-    const item = cellConverter(type.values, isFinal)
+    const item = cellConverter(type.values, options)
     const toPair = ([key, member]: unknown[]) =>
       typeof key === 'string' ? ifAllFit([key, item(member)]) : undefined
     return (map) => {
@@ -134,7 +155,7 @@ function forPresent(type: ColumnType, isFinal: boolean): ToCell {
   if (type.fields.size === 0) return asJson
   const fields = Array.from(type.fields, ([name, inner]) => ({
     read: fieldReader({ name }),
-    convert: cellConverter(inner, isFinal),
+    convert: cellConverter(inner, options),
   }))
   return (value) =>
     isPlainObject(value)

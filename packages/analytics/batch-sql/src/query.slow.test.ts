@@ -215,6 +215,19 @@ describe('queries', { concurrency: 2 }, () => {
       ])
   })
 
+  test('an integer that is rounded within a struct or a list is named', async () => {
+    await kafka.produce('inner', [
+      '{"o":{"k":0.5}}',
+      '{"o":{"k":9007199254740993},"l":[0.5,9007199254740993]}',
+    ])
+    for (const sql of ['select o, l from "inner"', 'select o, l, _value from "inner"']) {
+      const warned = (await Array.fromAsync(events(sql))).flatMap((event) =>
+        event.kind === 'warning' ? [/"(.*)".*DOUBLE rounds/.exec(event.message)?.[1]] : [],
+      )
+      assert.deepEqual(warned, ['o', 'l'])
+    }
+  })
+
   test('a field that is null in the sample gets its type later, and a rounded id is named', async () => {
     const values = ['null,"id":0.5', '9,"id":9007199254740993', '100', 'null']
     await kafka.produce(

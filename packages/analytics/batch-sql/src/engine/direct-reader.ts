@@ -136,7 +136,7 @@ function jsonReader(
   cells: Cells,
   values: PartDecoder,
 ): ReadJson {
-  const convert = cellConverter(type, { isInferred })
+  const convert = cellConverter(type, { isInferred, onRounded: () => values.warnOfField(name) })
   function parse(row: number, json: JsonScanner): boolean {
     const start = json.at
     json.skip()
@@ -144,7 +144,6 @@ function jsonReader(
     const value = parseJson(text)
     if (typeof value === 'object' || (type === 'double' && exceedsDouble(text)))
       values.warnOfRounding(text, field)
-    if (type === 'double') values.warnOfRoundedInteger(value, name)
     return setIfFits(cells, row, convert(value))
   }
   if (cells instanceof StringCells && isText(type))

@@ -147,16 +147,11 @@ export class PartDecoder {
 
   /** Names each field once whose numbers a DOUBLE rounds. `json` is the part, or its `field`. */
   warnOfRounding(json: string, field = '', type?: ColumnType): void {
-    for (const found of findLongNumbers(json)) this.#warnOfField(found || field, type)
+    for (const found of findLongNumbers(json)) this.warnOfField(found || field, type)
   }
 
-  /** For a value of a DOUBLE column. An integer of 64 bits is only rounded there. */
-  warnOfRoundedInteger(value: unknown, field: string): void {
-    const isLong = typeof value === 'bigint' && BigInt.asIntN(64, value) === value
-    if (isLong && BigInt(Number(value)) !== value) this.#warnOfField(field)
-  }
-
-  #warnOfField(name: string, type?: ColumnType): void {
+  /** Does nothing if the field has been named before, or has a `type` that keeps its digits. */
+  warnOfField(name: string, type?: ColumnType): void {
     const warned = this.#roundedFields
     if (warned.has(name) || warned.size >= MAX_ROUNDING_WARNINGS) return
     warned.add(name)

@@ -206,7 +206,8 @@ export class TopicTable implements Scannable {
     let isWidened = false
     const chunk = columns.map((column) => {
       const { type, read, isInferred } = column
-      const convert = cellConverter(type, { isInferred })
+      const onRounded = (): void => this.#columns.values.warnOfField(column.name)
+      const convert = cellConverter(type, { isInferred, onRounded })
       const convertFinally = cellConverter(type, { isInferred, isFinal: true })
       const cells = records.map((record, row) => {
         let value: unknown
@@ -216,7 +217,6 @@ export class TopicTable implements Scannable {
           return this.#undecodable(record, column.name, error)
         }
         const cell = convert(value)
-        if (type === 'double') this.#columns.values.warnOfRoundedInteger(value, column.name)
         if (cell !== undefined) return cell
         const text = convertFinally(value)
         if (text !== undefined && this.mayWiden) this.#lateColumns.add(column.name)

@@ -116,6 +116,8 @@ export interface CellOptions {
   readonly isFinal?: boolean
   /** The type comes from sampled values, and not from a schema. */
   readonly isInferred?: boolean
+  /** Called for an integer of 64 bits that a DOUBLE rounds, at any depth. */
+  readonly onRounded?: () => void
 }
 
 export function cellConverter(type: ColumnType, options: CellOptions = {}): ToCell {
@@ -126,7 +128,19 @@ export function cellConverter(type: ColumnType, options: CellOptions = {}): ToCe
 const ifAllFit = (cells: unknown[]): unknown[] | undefined =>
   cells.includes(undefined) ? undefined : cells
 
-function forScalar(type: Scalar, { isFinal = false, isInferred = false }: CellOptions): ToCell {
+/** Longer numbers are found in the text of their record. */
+function isRoundedLong(value: unknown): boolean {
+  const long = typeof value === 'bigint' ? asLong(value) : undefined
+  return long !== undefined && BigInt(Number(long)) !== long
+}
+
+function forScalar(type: Scalar, options: CellOptions): ToCell {
+  const { isFinal = false, isInferred = false, onRounded } = options
+  if (type === 'double')
+    return (value) => {
+      if (isRoundedLong(value)) onRounded?.()
+      return asNumber(value)
+    }
   if (isFinal && type === 'unknown') return asText
   if (isFinal && type === 'string') return SCALARS.string
   return (isInferred ? INFERRED[type] : undefined) ?? SCALARS[type]

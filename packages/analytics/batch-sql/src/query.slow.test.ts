@@ -228,6 +228,13 @@ describe('queries', { concurrency: 2 }, () => {
     }
   })
 
+  test('in a topic of text, values that look like JSON stay as they are', async () => {
+    const values = ['v1', '1.10', '12e456', '"q"', 'null', 'v2']
+    await kafka.produce('versions', values)
+    for (const sample of [2, 6])
+      assert.deepEqual((await query('select _value from versions', { sample })).rows, values)
+  })
+
   test('a field that is null in the sample gets its type later, and a rounded id is named', async () => {
     const values = ['null,"id":0.5', '9,"id":9007199254740993', '100', 'null']
     await kafka.produce(

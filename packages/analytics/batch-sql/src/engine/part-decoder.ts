@@ -53,6 +53,10 @@ interface Writer {
 export class PartDecoder {
   /** The type that the schema of the last decoded part declares. */
   declaredType: ColumnType | undefined
+  /** Whether a part that is text but no JSON has been decoded. */
+  hasSeenText = false
+  /** In a topic of text, a part such as `1.10` or `null` only looks like JSON. */
+  parsesJson = true
   readonly #part: 'key' | 'value'
   readonly #subject: string
   readonly #needsRegistry: boolean
@@ -180,7 +184,7 @@ export class PartDecoder {
   #plain(bytes: Buffer, isAsWritten = false): unknown {
     const text = bytes.toString()
     if (text.includes('\uFFFD') && !isUtf8(bytes)) return bytes
-    if (/^\s*([[{"]|(-?\d[\d.eE+-]*|true|false|null)\s*$)/.test(text)) {
+    if (this.parsesJson && /^\s*([[{"]|(-?\d[\d.eE+-]*|true|false|null)\s*$)/.test(text)) {
       try {
         if (text.length > MAX_PROCESSED_ELEMENTS) checkJsonSize(text, MAX_PROCESSED_ELEMENTS)
         if (isAsWritten) return parseJsonDigits(text)
@@ -204,7 +208,9 @@ export class PartDecoder {
         // It is text.
       }
     }
-    return CONTROL.test(text) ? bytes : text
+    if (CONTROL.test(text)) return bytes
+    this.hasSeenText ||= text !== ''
+    return text
   }
 
   #resolveWriter(id: SchemaId): Writer | undefined {

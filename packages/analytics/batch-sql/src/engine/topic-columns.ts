@@ -41,6 +41,7 @@ export class TopicColumns {
   #objectType: ColumnType = 'unknown'
   #otherType: ColumnType = 'unknown'
   #hasSchema = false
+  #hasBytes = false
 
   /** `_value` repeats the fields, so with those it only exists if `hasValue`. */
   constructor(
@@ -65,6 +66,11 @@ export class TopicColumns {
       this.#hasSchema = registered !== undefined
       this.#addValueType(registered ?? 'unknown')
       if (this.#objectType !== 'unknown') this.#keyType = this.#keys.registeredType() ?? 'unknown'
+    }
+    const isSchemaless = !this.#hasSchema && this.#objectType === 'unknown'
+    if (isSchemaless && this.values.hasSeenText) {
+      this.values.parsesJson = false
+      this.#otherType = this.#hasBytes ? 'bytes' : 'string'
     }
     if (this.#keys.detectLongs()) this.#keyType = 'bytes'
     if (this.values.detectLongs()) {
@@ -121,6 +127,7 @@ export class TopicColumns {
   }
 
   #addValueType(type: ColumnType): void {
+    this.#hasBytes ||= type === 'bytes'
     if (isStruct(type)) this.#objectType = merged(this.#objectType, type)
     else this.#otherType = merged(this.#otherType, type)
   }

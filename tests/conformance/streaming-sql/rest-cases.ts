@@ -39,7 +39,9 @@ const SETTLE_MS = 12_000
 const IS_QUERY = /^\s*(SELECT|PRINT)\b/i
 
 async function runRestCases(checkout: string): Promise<RestResult[]> {
-  await using kafka = await startKafka({ registry: true, sql: true, logLevel: 'ERROR' })
+  // The records are from 1970, so retention could delete them before a query has read them.
+  const config = { 'log.retention.ms': -1 }
+  await using kafka = await startKafka({ registry: true, sql: true, logLevel: 'ERROR', config })
   await using client = kafka.client()
   const results: RestResult[] = []
   for (const path of globSync(join(checkout, CASES, '*.json')).sort()) {

@@ -102,7 +102,7 @@ const SCALARS: Readonly<Record<Scalar, ToCell>> = {
 
 const asText: ToCell = (value) => (typeof value === 'string' ? value : printJson(value))
 
-/** Without a schema, a number is neither a text nor a time. */
+/** Without a schema, a number is neither a string nor a timestamp. */
 const INFERRED: Readonly<Partial<Record<Scalar, ToCell>>> = {
   string: SCALARS.unknown,
   timestamptz(value) {

@@ -136,6 +136,11 @@ test('a group that loses its offsets has not recovered', () =>
   Shop.run(async (shop) => {
     await shop.produce(10)
     await shop.commit({ billing: 3, mailing: 3, packing: 3 })
+    // This group keeps the offsets of another topic.
+    await shop.admin.createTopics([{ name: 'returns', partitions: 1 }])
+    await shop.admin.alterConsumerGroupOffsets('mailing', [
+      { topic: 'returns', partition: 0, offset: 0 },
+    ])
     const monitor = await shop.monitor(config)
     await shop.pause(6000)
     takeTexts(shop)

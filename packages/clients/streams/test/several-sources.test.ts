@@ -114,3 +114,24 @@ simulated("with 'all' a join waits for the whole of a slow load", async (cluster
   }
   assert.deepEqual(await cluster.read('out', 1), ['k=10'])
 })
+
+simulated(
+  'a record that has waited for a minute is logged once, with the cause',
+  async (cluster) => {
+    await cluster.createTopics(2, 'into')
+    await using _ = await cluster.start(joining(), { watermarks: 'all', watermarkIdleMs: 5000 })
+    await cluster.sleep(2000)
+    await cluster.send('in', 'k=order')
+    await cluster.sleep(70_000)
+    const warnings = () => cluster.log.filter((line) => line.includes('has held'))
+    assert.deepEqual(warnings(), [])
+    for (let row = 1; row <= 40; row++) {
+      await cluster.producer.send({ topic: 'into', key: 'a', value: `${row}`, timestampMs: row })
+      if (row === 1) await cluster.send('in', 'a=order')
+      await cluster.sleep(2000)
+      if (row === 25) assert.deepEqual(warnings(), [])
+    }
+    assert.equal(warnings().length, 1)
+    assert.match(warnings().join(), /record of in-(\d) .* for into-\1, which keeps getting earlier/)
+  },
+)

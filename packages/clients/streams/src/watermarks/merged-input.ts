@@ -1,5 +1,5 @@
 import type { Consumer } from '@samsa/client'
-import { present } from '@samsa/stdx'
+import { partitionName, present } from '@samsa/stdx'
 
 import type { RecordQueue } from '../task/record-queue.ts'
 import type { StreamTask } from '../task/stream-task.ts'
@@ -55,10 +55,13 @@ interface Feed {
   /** The highest time of its records so far, and until when it counts as active after that one. */
   timeMs: number
   activeUntilMs: number
+  /** When its next record began to wait for other feeds; Infinity once that has been logged. */
+  heldSinceMs: number | undefined
 }
 
 /** The metadata of an offset is limited to 4 KiB, and may have an entry for each writer. */
 const MOST_WRITERS = 300
+const LONG_WAIT_MS = 60_000
 
 type Positions = Pick<Consumer, 'currentPosition' | 'currentLag'>
 
@@ -206,7 +209,14 @@ export class MergedInput extends TaskInput {
     for (const writer of lanes?.byWriter.keys() ?? [UNKNOWN_WRITER]) {
       if (feeds.has(writer)) continue
       const lane = lanes?.of(writer)
-      const feed = { input, lane, progress: NO_PROGRESS, timeMs: -1, activeUntilMs: -Infinity }
+      const feed = {
+        input,
+        lane,
+        progress: NO_PROGRESS,
+        timeMs: -1,
+        activeUntilMs: -Infinity,
+        heldSinceMs: undefined,
+      }
       feeds.set(writer, feed)
       group.feeds.push(feed)
     }
@@ -253,14 +263,28 @@ export class MergedInput extends TaskInput {
       if (!this.#mayBringEarlier(feed, input.rank, firstMs, dueMs)) continue
       feed.input.queue.isAwaited = true
       group.wait = { feed, sinceMs }
+      first.heldSinceMs ??= this.#monotonicMs
+      if (this.#monotonicMs - first.heldSinceMs >= LONG_WAIT_MS) this.#warnOfWait(first, feed)
       return undefined
     }
+    first.heldSinceMs = undefined
     if (firstMs > first.timeMs && input.waitsForSlowProducers) {
       first.timeMs = firstMs
       first.activeUntilMs = dueMs
     }
     if (queue.lanes !== undefined && !keepsOffsetOrder) queue.lanes.chosen = lane
     return queue
+  }
+
+  #warnOfWait(held: Feed, { input, progress }: Feed): void {
+    held.heldSinceMs = Infinity
+    const cause = isRecent(progress.completeAtMs, this.#monotonicMs)
+      ? 'which keeps getting earlier records. If those are not a load that will end, give them the time of their change'
+      : 'which may have earlier records that are not processed yet'
+    this.#scope.logger?.warn(
+      `Task ${this.#scope.id} has held a record of ${partitionName(held.input.queue)} back for a minute. ` +
+        `It waits for ${partitionName(progress.slowest ?? input.queue)}, ${cause}`,
+    )
   }
 
   /** A record waits for what the source topics had at this time. */

@@ -29,3 +29,43 @@ simulated('exactly once, the other topics of a pattern go on after a deletion', 
   await cluster.sleep(15_000)
   assert.deepEqual(await cluster.read('out', 0), ['a=once'])
 })
+
+for (const groupProtocol of ['classic', 'streams'] as const)
+  simulated(`a deleted source topic ends the instance soon: ${groupProtocol}`, async (cluster) => {
+    await cluster.createTopics(2, 'other')
+    const topology = buildTopology((builder) => builder.stream(['in', 'other']).to('out'))
+    const streams = await cluster.start(topology, { groupProtocol })
+    await cluster.sleep(2000)
+    const beganMs = cluster.world.clock.monotonicMs()
+    const stopped = assert.rejects(streams.stopped(), /other/)
+    ;(await cluster.admin.deleteTopics(['other'])).all()
+    await stopped
+    assert.ok(cluster.world.clock.monotonicMs() - beganMs < 20_000)
+  })
+
+simulated('a new topic of a pattern has not lost its offsets', async (cluster) => {
+  const topology = buildTopology((builder) =>
+    builder
+      .stream(/in\d?/)
+      .groupByKey()
+      .count({ caching: false })
+      .toStream()
+      .mapValues(String)
+      .to('out'),
+  )
+  const run = async (count: number): Promise<void> => {
+    await using _ = await cluster.start(topology)
+    await cluster.read('out', count)
+  }
+  const hasWarned = () => cluster.log.some((line) => line.includes('no committed offset'))
+  await cluster.send('in', 'a=x')
+  await run(1)
+  await cluster.createTopics(2, 'in2')
+  await cluster.send('in2', 'a=x')
+  await run(2)
+  assert.equal(hasWarned(), false)
+  await cluster.sleep(60_000)
+  ;(await cluster.admin.deleteGroups(['app'])).all()
+  await run(4)
+  assert.equal(hasWarned(), true)
+})

@@ -139,7 +139,8 @@ export class GlobalStores {
     const { admin, signal } = this.#clients
     const { world, logger } = this.#app
     const check = async (): Promise<void> => {
-      const [topic] = (await recreatedTopics(admin, [this.#topics])).flat()
+      const current = await describeExisting(admin, [...this.#topics.keys()])
+      const [topic] = recreatedTopics(this.#topics, current)
       if (topic === undefined) return
       const problem = `The topic ${topic} of a global store was deleted and created again`
       failed(new StreamsError(`${problem}. Start the instance again to restore the store from it`))

@@ -4,7 +4,6 @@ import type { Clock } from '@samsa/ports'
 import { OFFSET_REFRESH_MS } from '@samsa/service-kit/topics'
 import { asError } from '@samsa/stdx'
 
-import { inputTopics } from '../assignment/task-layout.ts'
 import type { Membership } from '../group/membership.ts'
 import { describeExisting } from '../group/topic-setup.ts'
 import { isTransient } from './thread-clients.ts'
@@ -51,28 +50,11 @@ export function startHousekeeping(
   )
 
   every(IDENTITY_INTERVAL_MS, 'Cannot check the ids of the topics', async () => {
-    const assigned = [...tasks.all.values()]
-    const restores = assigned.map((task) => task.restore)
-    const known = restores.map((restore) => restore?.topics ?? new Map())
-    // An outage of the brokers is reported by the clients.
-    const recreated = await recreatedTopics(clients.admin, known).catch((error: unknown) => {
-      if (isTransient(error)) return []
-      throw error
+    await checkTopics(thread, tasks, membership).catch((error: unknown) => {
+      // An outage of the brokers is reported by the clients.
+      if (!isTransient(error)) throw error
     })
-    for (const [index, task] of assigned.entries()) {
-      const [topic] = recreated[index] ?? []
-      if (topic !== undefined && task.restore === restores[index]) task.topicRecreated(topic)
-    }
   })
-
-  if (config.isExactlyOnce)
-    every(IDENTITY_INTERVAL_MS, 'Cannot check the topics that match a pattern', async () => {
-      const deleted = await deletedMatches(thread, tasks)
-      for (const topic of deleted) thread.producer.topicDeleted(topic)
-      // Its offsets cannot be committed, and the consumer can take minutes to notice it.
-      if (deleted.length > 0 && !membership.isRebalancing)
-        thread.consumer.enforceRebalance('a topic that matches a pattern was deleted')
-    })
 
   every(OFFSET_REFRESH_MS, 'Cannot commit the stored offsets again', async () => {
     // During an outage this throws. A commit would instead end a thread that only has to wait.
@@ -106,19 +88,27 @@ export function startHousekeeping(
   )
 }
 
-/** The inputs of active tasks that only a pattern has chosen, and that no longer exist. */
-async function deletedMatches(
-  { app, clients }: ThreadContext,
+/** Deals with the topics of tasks that were deleted, or deleted and created again. */
+async function checkTopics(
+  { app, clients, producer, consumer }: ThreadContext,
   tasks: ThreadTasks,
-): Promise<string[]> {
-  const named = app.plan.subtopologies.flatMap((subtopology) => inputTopics(subtopology))
-  const inputs = tasks.withRole('active').flatMap((task) => task.inputs.map(({ topic }) => topic))
-  const matches = [...new Set(inputs).difference(new Set(named))]
-  try {
-    const existing = await describeExisting(clients.admin, matches)
-    return matches.filter((topic) => !existing.has(topic))
-  } catch (error) {
-    if (isTransient(error)) return []
-    throw error
+  membership: Membership,
+): Promise<void> {
+  const known = new Map(tasks.all.values().map((task) => [task, task.restore?.topics]))
+  const names = [...known.values()].flatMap((topics) => [...(topics?.keys() ?? [])])
+  const sources = tasks
+    .withRole('active')
+    .flatMap((task) => task.inputs.map(({ topic }) => topic))
+    .filter((topic) => !app.plan.repartitionTopics.has(topic))
+  const current = await describeExisting(clients.admin, [...names, ...sources])
+  for (const [task, topics] of known) {
+    if (topics === undefined || topics !== task.restore?.topics) continue
+    const [topic] = recreatedTopics(topics, current)
+    if (topic !== undefined) task.topicRecreated(topic)
   }
+  const deleted = sources.filter((topic) => !current.has(topic))
+  for (const topic of deleted) producer.topicDeleted(topic)
+  // Until the next assignment a task waits for that input, and a transaction for its offsets.
+  if (deleted.length > 0 && !membership.isRebalancing)
+    consumer.enforceRebalance('a source topic was deleted')
 }

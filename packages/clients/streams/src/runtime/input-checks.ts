@@ -1,5 +1,6 @@
 import { partitionName } from '@samsa/stdx'
 
+import { inputTopics } from '../assignment/task-layout.ts'
 import type { TaskState } from '../state/task-state.ts'
 import { KEY_SCHEMA, PartitioningCheck } from '../task/partitioning-check.ts'
 import type { StreamTask } from '../task/stream-task.ts'
@@ -39,7 +40,8 @@ export async function checkPartitioning(
 
 /**
  * The offsets of a topic are deleted with it, but the changelogs of its readers stay. So state
- * without a committed offset may be that of an earlier topic.
+ * without a committed offset may be that of an earlier topic. A pattern may gain topics at any
+ * time, so those count only if no input has an offset.
  */
 export function warnOfOrphanedState(
   { app: { plan, logger } }: ThreadContext,
@@ -49,9 +51,13 @@ export function warnOfOrphanedState(
   const stores = changelogs.filter(
     ({ store, offset = 0 }) => !store.isSourceChangelog && offset > 0,
   )
-  const inputs = starts.filter(
-    ({ topic, metadata }) => metadata === undefined && !plan.repartitionTopics.has(topic),
-  )
+  const sources = starts.filter(({ topic }) => !plan.repartitionTopics.has(topic))
+  const lacking = sources.filter(({ metadata }) => metadata === undefined)
+  const named = plan.subtopologies.flatMap((subtopology) => inputTopics(subtopology))
+  const inputs =
+    lacking.length === sources.length
+      ? lacking
+      : lacking.filter(({ topic }) => named.includes(topic))
   if (stores.length === 0 || inputs.length === 0) return
   logger.warn(
     `Task ${taskId} has state but no committed offset for ${inputs.map(partitionName).join(', ')}. ` +

@@ -1,11 +1,9 @@
 // A topic that was deleted and created again has another id (KIP-516). Its offsets and its records
 // have nothing to do with those of its predecessor. Brokers before Kafka 2.8 have no ids, and give
 // one to each topic when they are upgraded.
-import type { Admin } from '@samsa/client'
 import * as toolkit from '@samsa/client/toolkit'
 
 import { StreamsError } from '../errors.ts'
-import { describeExisting } from '../group/topic-setup.ts'
 import { StaleStateError } from '../state/state-errors.ts'
 import type { TaskState } from '../state/task-state.ts'
 
@@ -46,19 +44,10 @@ export function adoptTableTopics({ changelogs }: TaskState, topics: TopicIdentit
   }
 }
 
-/** For each of `known`, the names of the topics that have another id by now. */
-export async function recreatedTopics(
-  admin: Admin,
-  known: readonly TopicIdentities[],
-): Promise<string[][]> {
-  const current = await describeExisting(
-    admin,
-    known.flatMap((topics) => [...topics.keys()]),
-  )
-  return known.map((topics) =>
-    [...topics].flatMap(([name, { topicId }]) => {
-      const currentId = current.get(name)?.topicId
-      return [topicId, currentId].every(toolkit.isTopicId) && currentId !== topicId ? name : []
-    }),
-  )
+/** The names of the topics that have another id by now. */
+export function recreatedTopics(known: TopicIdentities, current: TopicIdentities): string[] {
+  return [...known].flatMap(([name, { topicId }]) => {
+    const currentId = current.get(name)?.topicId
+    return [topicId, currentId].every(toolkit.isTopicId) && currentId !== topicId ? name : []
+  })
 }

@@ -27,6 +27,21 @@ export function reconfigurationProblem(
   return undefined
 }
 
+/**
+ * Why the defaults for topics in a broker's file contradict each other. These are no rules of a
+ * valid configuration, because Kafka lets a running broker get such a compaction lag.
+ */
+export function* startProblems(config: BrokerConfig): Generator<string> {
+  if (!config.isBroker) return
+  const [minKey, maxKey] = [
+    'log.cleaner.min.compaction.lag.ms',
+    'log.cleaner.max.compaction.lag.ms',
+  ] as const
+  const [min, max] = [BigInt(config.text(minKey) ?? 0), BigInt(config.text(maxKey) ?? 0)]
+  if (min > max) yield `${minKey} (${min}) must not be greater than ${maxKey} (${max})`
+  if (config.get('remote.log.storage.system.enable')) yield* localRetentionProblems(config)
+}
+
 function* problems(before: BrokerConfig, after: BrokerConfig): Generator<string> {
   yield* cleanerProblems(before.get('log.cleaner.threads'), after.get('log.cleaner.threads'))
   for (const key of threadKeys)

@@ -265,3 +265,18 @@ test("allowlist.pattern has Java's syntax, and an invalid one is a problem", () 
     'Invalid value * for configuration config.providers.env.param.allowlist.pattern: Expected a regular expression',
   ])
 })
+
+const problemsOf = (...overrides: string[]): string =>
+  loadBrokerConfig({ propertiesText: file, overrides }).problems.join()
+
+test('a broker does not start with defaults that no topic may have', () => {
+  const least = 'log.cleaner.min.compaction.lag.ms=5'
+  assert.equal(problemsOf(least, 'log.cleaner.max.compaction.lag.ms=5'), '')
+  assert.match(problemsOf(least, 'log.cleaner.max.compaction.lag.ms=4'), /min.*\(5\).*max.*\(4\)/)
+  const retention = ['log.retention.hours=1', 'log.local.retention.ms=3600001']
+  assert.equal(problemsOf(...retention), '')
+  assert.match(
+    problemsOf(...retention, 'remote.log.storage.system.enable=true'),
+    /3600001 for configuration log.local.retention.ms/,
+  )
+})

@@ -2,6 +2,7 @@ import { spellingHint } from '@samsa/settings'
 import { nearestName } from '@samsa/stdx'
 import { authorizerKeys } from '../broker/authorizer-config.ts'
 import { BrokerConfig } from '../broker/broker-config.ts'
+import { startProblems } from '../broker/reconfiguration.ts'
 import { resolveVariables, withoutProvidedValues } from './config-providers.ts'
 import type { ProviderAccess } from './config-providers.ts'
 import type { Properties } from '../config-entry.ts'
@@ -60,18 +61,20 @@ export function loadBrokerConfig(sources: ConfigSources): LoadedConfig {
     else given.set(override.slice(0, equals), override.slice(equals + 1))
   }
   const resolved = resolveVariables(given, sources)
+  const invalid = BrokerConfig.problems(resolved.properties)
+  const config =
+    invalid.length === 0
+      ? new BrokerConfig(resolved.properties, sources.workingDirectory)
+      : undefined
   problems.push(
     ...resolved.problems,
-    ...BrokerConfig.problems(resolved.properties).map((problem) =>
+    ...(config === undefined ? invalid : [...startProblems(config)]).map((problem) =>
       withoutProvidedValues(problem, given, resolved.properties),
     ),
   )
   return {
     properties: resolved.properties,
-    config:
-      problems.length === 0
-        ? new BrokerConfig(resolved.properties, sources.workingDirectory)
-        : undefined,
+    config: problems.length === 0 ? config : undefined,
     problems,
     warnings: [
       ...deprecatedKeys(resolved.properties),

@@ -8,6 +8,7 @@ import type { SchemaRegistryClient } from './registry-client.ts'
 import type { SchemaIdentity } from './registry-entities.ts'
 import { RegistryError, unlessMissing } from './registry-errors.ts'
 import type { StoredWriter } from './stored-schemas.ts'
+import { lookUpInSubject } from './subject-lookup.ts'
 
 /** The schema with which a consumed value was written. */
 export class Origin {
@@ -43,7 +44,12 @@ export class Origin {
           `The subject ${subject} does not take that schema: ${reason}. ` +
           "Register it, or add the content to the program's schema, or set unknownFields to 'drop'",
       )
-    const found = await unlessMissing(registry.lookUp(subject, { schema, references }))
+    const found = await lookUpInSubject(
+      registry,
+      subject,
+      { schema, references },
+      { allowsOtherContext: !autoRegisterSchemas },
+    )
     if (found !== undefined) return found
     if (!autoRegisterSchemas) throw failure('autoRegisterSchemas is off')
     try {

@@ -11,10 +11,11 @@ import type {
   SchemaReference,
   SchemaType,
 } from './registry-entities.ts'
-import { RegistryError, SCHEMA_NOT_FOUND, unlessMissing } from './registry-errors.ts'
+import { RegistryError, SCHEMA_NOT_FOUND } from './registry-errors.ts'
 import { parseTree, textOf } from './schema-definition.ts'
 import type { SchemaTree } from './schema-definition.ts'
 import { parseStored } from './stored-schemas.ts'
+import { lookUpInSubject } from './subject-lookup.ts'
 
 export interface WriterSchema extends SchemaIdentity, Pick<SchemaInfo, 'ruleSet' | 'metadata'> {
   readonly parsed: Schema
@@ -61,8 +62,15 @@ async function fetchSelected(
 ): Promise<SchemaInfo & SchemaIdentity> {
   const { useSchemaId: id, useSchemaGuid: guid } = options
   if (id !== undefined) return { ...(await registry.schemaById(id, subject)), id }
-  if (guid !== undefined) return await registry.lookUp(subject, await registry.schemaByGuid(guid))
-  return await latestVersion(registry, subject, options)
+  if (guid === undefined) return await latestVersion(registry, subject, options)
+  const schema = await registry.schemaByGuid(guid)
+  const found = await lookUpInSubject(registry, subject, schema, { allowsOtherContext: true })
+  if (found !== undefined) return found
+  throw new RegistryError(
+    404,
+    SCHEMA_NOT_FOUND,
+    `Schema ${guid} is no version of the subject ${subject}`,
+  )
 }
 
 /** The version that `useLatestWithMetadata` or `useLatestVersion` selects. */
@@ -115,7 +123,8 @@ export async function ownIdentity(
   }
 
   async function lookUp(itsSubject: string, info: SchemaInfo): Promise<Version | undefined> {
-    return await unlessMissing(registry.lookUp(itsSubject, info, { normalize }))
+    const allowsOtherContext = !autoRegisterSchemas
+    return await lookUpInSubject(registry, itsSubject, info, { normalize, allowsOtherContext })
   }
 
   /** Older registries respond with the id alone. */

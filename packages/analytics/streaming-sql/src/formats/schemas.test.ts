@@ -183,6 +183,15 @@ test('a schema id keeps the case of names, and gives missing fields their defaul
   await assert.rejects(inferColumns(registry, 'by-id', 'value', wrapped('JSON_SR')), /'AVRO'/)
 })
 
+test('a query does not write with the id that its schema has in another context', async () => {
+  const columns = parseColumns('N BIGINT')
+  await write(':.staging:staged', wrapped('AVRO'), columns, [1])
+  await writeForeign('staged', avro('"string"'), 'text')
+  await registry.setCompatibility('NONE', 'staged-value')
+  const bytes = await write('staged', wrapped('AVRO'), columns, [1])
+  assert.equal(bytes.readInt32BE(1), (await registry.version('staged-value', 2)).id)
+})
+
 test('an unavailable registry is not the fault of a record, but an unknown id is', async () => {
   const bytes = Buffer.of(0, 0, 0, 99, 99)
   const gone = new SchemaRegistryClient({ url: 'http://127.0.0.1:1', maxRetries: 0 })

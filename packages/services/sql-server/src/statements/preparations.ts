@@ -1,7 +1,7 @@
 // What a change needs in Kafka and in the registry before its command is appended.
 import { KafkaClientError } from '@samsa/client'
 import type { Admin } from '@samsa/client'
-import { unlessMissing } from '@samsa/serde'
+import { lookUpInSubject } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import { startsRebuild } from '@samsa/streaming-sql'
 import type { Change, PersistentQuery } from '@samsa/streaming-sql'
@@ -80,7 +80,7 @@ export class Preparations {
 
   async #register({ subject, schema }: Change['schemas'][number]): Promise<void> {
     const { registry } = this.#session.user.clients
-    if (registry === undefined || (await unlessMissing(registry.lookUp(subject, schema)))) return
+    if (registry === undefined || (await lookUpInSubject(registry, subject, schema))) return
     await registry.register(subject, schema)
     this.#undoing.push(async () => {
       if (this.#isUsed(subject.replace(/-(key|value)$/, ''))) return

@@ -5,6 +5,7 @@ import { dataTypeOf } from '@samsa/schema/types'
 import {
   findContract,
   loadWriteRules,
+  lookUpInSubject,
   parseStored,
   schemaDeserializer,
   unlessMissing,
@@ -100,7 +101,7 @@ async function loadTarget(
   if (schemaId !== undefined)
     return await foreign(await registry.schemaById(schemaId, subject), schemaId)
   const own = { schemaType: schemaTypeOf(format), schema: ownSchema(format, type) }
-  const known = await unlessMissing(registry.lookUp(subject, own))
+  const known = await lookUpInSubject(registry, subject, own)
   const latest = known === undefined ? await unlessMissing(registry.version(subject)) : undefined
   if (latest !== undefined && (latest.schemaType ?? 'AVRO') === own.schemaType) {
     const target = await foreign(latest, latest.id)

@@ -1,0 +1,53 @@
+// The id in a record must stand for the schema that its payload was written with. Most schemas here
+// differ only in the order of two fields, so a mix-up swaps their values without an error.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import type { TestContext } from 'node:test'
+import { startKafka } from '@samsa/testing'
+import { avro, schemaDeserializer, SchemaRegistryClient, schemaSerializer } from '../src/index.ts'
+import type { SchemaDefinition, SerializerOptions } from '../src/index.ts'
+
+const record = (name: string, types: Readonly<Record<string, string>>) => ({
+  type: 'record',
+  name,
+  fields: Object.entries(types).map(([field, type]) => ({ name: field, type })),
+})
+const NET_FIRST = record('Price', { net: 'int', tax: 'int' })
+const TAX_FIRST = record('Price', { tax: 'int', net: 'int' })
+const PRICE = { net: 100, tax: 19 }
+
+/** Each test has an empty registry, in which the first id of every context is 1. */
+async function start(t: TestContext) {
+  const broker = await startKafka({ registry: true })
+  t.after(() => broker.close())
+  const registry = new SchemaRegistryClient({ url: broker.registryUrl })
+  const context = { topic: 't', isKey: false, headers: [] }
+  return {
+    registry,
+    register: (subject: string, schema: object) =>
+      registry.register(subject, { schema: JSON.stringify(schema) }),
+    write: async (schema: SchemaDefinition, value: unknown, options?: SerializerOptions) =>
+      await schemaSerializer(registry, schema, options)(value, context),
+    read: (bytes: Buffer | null, schema?: SchemaDefinition, options?: SerializerOptions) =>
+      schemaDeserializer(registry, schema, options).read(bytes, context),
+  }
+}
+
+test('a serializer does not take the id that its schema has in another context', async (t) => {
+  const { registry, register, write, read } = await start(t)
+  await register('t-value', NET_FIRST)
+  const { guid } = await register(':.staging:t-value', TAX_FIRST)
+  for (const options of [{ autoRegisterSchemas: false }, { useSchemaGuid: guid }])
+    await assert.rejects(write(avro(TAX_FIRST), PRICE, options), /no version of the subject/)
+  assert.deepEqual(await read(await write(avro(TAX_FIRST), PRICE)), PRICE)
+  assert.deepEqual(await registry.versions('t-value'), [1, 2])
+})
+
+test('a subject of another context stands in only for a serializer that does not register', async (t) => {
+  const { registry, register, write, read } = await start(t)
+  await register(':.linked:t-value', TAX_FIRST)
+  const bytes = await write(avro(TAX_FIRST), PRICE, { autoRegisterSchemas: false })
+  assert.deepEqual(await read(bytes), PRICE)
+  await write(avro(TAX_FIRST), PRICE)
+  assert.deepEqual(await registry.versions('t-value'), [1])
+})

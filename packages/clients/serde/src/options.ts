@@ -33,7 +33,10 @@ export type SubjectNameStrategy =
 export interface DeserializerOptions extends ValueOptions {
   /** The registry's context for subjects and ids, for example `.staging`. */
   readonly context?: string | undefined
-  /** `topic` by default. A deserializer needs it only for rules and `use…` options. */
+  /**
+   * `topic` by default. A deserializer needs it for rules and `use…` options, and if another
+   * context has the topic's subject.
+   */
   readonly subjectNameStrategy?: SubjectNameStrategy | undefined
   /**
    * Writes with the latest version of the subject. A reader runs the migrations to it and its rules,

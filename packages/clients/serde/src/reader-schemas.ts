@@ -59,7 +59,7 @@ export function compileFinder(
   }
 
   return async (id) => {
-    const writer = await writerSchema(registry, id, ofTopic, context)
+    const writer = await writerSchema(registry, id, ofTopic, options)
     const recordName = ownName ?? writer.parsed.name
     const subject =
       recordName === undefined ? ofTopic : resolveSubject(options, { topic, isKey, recordName })
@@ -86,16 +86,18 @@ async function writerSchema(
   registry: SchemaRegistryClient,
   id: SchemaId,
   subject: string,
-  context: string | undefined,
+  { context, subjectNameStrategy: strategy }: DeserializerOptions,
 ): Promise<StoredWriter> {
+  const ofContext = context && inContext(context, '')
+  const hint = strategy === 'record' || strategy === 'topic-record' ? ofContext : subject
   const stored = await (typeof id === 'string'
     ? schemaOfGuid(registry, id)
-    : registry.schemaById(id, subject).catch(async (error: unknown) => {
+    : registry.schemaById(id, hint).catch(async (error: unknown) => {
         // Without the subject, the id may be that of another schema.
         const concernsSubject =
           error instanceof RegistryError && error.status !== 401 && error.errorCode !== 404
-        if (!concernsSubject) throw error
-        return await registry.schemaById(id, context && inContext(context, ''))
+        if (!concernsSubject || hint !== subject) throw error
+        return await registry.schemaById(id, ofContext)
       }))
   const parsed = await parseStored(registry, { subject, ...stored })
   return { ...stored, ...(typeof id === 'number' && { id }), parsed }

@@ -51,3 +51,12 @@ test('a subject of another context stands in only for a serializer that does not
   await write(avro(TAX_FIRST), PRICE)
   assert.deepEqual(await registry.versions('t-value'), [1])
 })
+
+test("a reader with a record strategy does not look for ids in the topic's subject", async (t) => {
+  const { register, write, read } = await start(t)
+  await register(':.staging:t-value', TAX_FIRST)
+  for (const subjectNameStrategy of ['record', 'topic-record'] as const) {
+    const bytes = await write(avro(NET_FIRST), PRICE, { subjectNameStrategy })
+    assert.deepEqual(await read(bytes, avro(NET_FIRST), { subjectNameStrategy }), PRICE)
+  }
+})

@@ -60,3 +60,19 @@ test("a reader with a record strategy does not look for ids in the topic's subje
     assert.deepEqual(await read(bytes, avro(NET_FIRST), { subjectNameStrategy }), PRICE)
   }
 })
+
+const PARTS = [NET_FIRST, TAX_FIRST].map((schema, index) => ({
+  name: `Part${index}`,
+  schema: record(`Part${index}`, { price: 'Price' }),
+  references: [{ name: 'Price', schema }],
+}))
+const PAIR = record('Pair', { a: 'Part0', b: 'Part1', c: 'Price' })
+const PRICES = { a: { price: PRICE }, b: { price: PRICE }, c: PRICE }
+
+test('if references lead to two versions of an Avro type, the first is used everywhere', async (t) => {
+  const { write, read } = await start(t)
+  const bytes = await write(avro(PAIR, { references: PARTS }), PRICES)
+  assert.deepEqual(await read(bytes), PRICES)
+  // What a reader gets that knows only the first version, as Confluent's do.
+  assert.equal(bytes?.subarray(5).toString('hex'), 'c80126'.repeat(3))
+})

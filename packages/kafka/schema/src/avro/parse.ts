@@ -4,6 +4,7 @@ import type { JsonNode, JsonObject } from '@samsa/values/json'
 import { invalid } from '../invalid-schema.ts'
 import { parseJson, printJson } from '../json-text.ts'
 import { firstDuplicate, scopeOf, simpleName } from '../names.ts'
+import { allReferences } from '../schema.ts'
 import type { AvroSchema, ResolvedReference } from '../schema.ts'
 import { fitsBits, isValidDefault } from './defaults.ts'
 import { aliasName, fullName } from './names.ts'
@@ -35,9 +36,7 @@ export function parseAvro(
   references: readonly ResolvedReference[],
   validate: boolean,
 ): AvroSchema {
-  const named = new Map(
-    references.flatMap(({ schema }) => (schema.type === 'AVRO' ? [...schema.named] : [])),
-  )
+  const named = collectNamed(references)
   const root = new AvroParser(named, validate).parse(parseJson(text, { comments: true }))
   const name = root.kind === 'record' ? root.name : undefined
   return {
@@ -48,6 +47,20 @@ export function parseAvro(
     root,
     named,
   }
+}
+
+/**
+ * References can lead to two versions of a type. As in Confluent's registry the first one counts,
+ * also inside the references that name the other. So those are parsed again.
+ */
+function collectNamed(references: readonly ResolvedReference[]): Map<string, AvroNamed> {
+  const all = references.flatMap(({ schema }) => (schema.type === 'AVRO' ? [...schema.named] : []))
+  const named = new Map(all)
+  if (all.every(([name, type]) => named.get(name) === type)) return named
+  named.clear()
+  for (const { text } of allReferences(references).values())
+    new AvroParser(named, false).parse(parseJson(text))
+  return named
 }
 
 /**

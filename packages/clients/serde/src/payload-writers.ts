@@ -21,7 +21,7 @@ import { findContract, rejectWriterMigrations } from './rules/versions.ts'
 import { parseTree } from './schema-definition.ts'
 import type { SchemaDefinition } from './schema-definition.ts'
 import { withoutDerivedCheck } from './validation.ts'
-import { ownIdentity, selectedSchema, selectsSchema } from './writer-schema.ts'
+import { confirmedSchema, ownIdentity, selectedSchema, selectsSchema } from './writer-schema.ts'
 import type { WriterSchema } from './writer-schema.ts'
 
 export interface PayloadWriter {
@@ -129,7 +129,9 @@ export class PayloadWriters {
     const found = await (origin?.identityIn(registry, subject, options) ??
       ownIdentity(registry, subject, definition, options))
     const contract = await findContract(registry, subject, found, options)
-    return { ...contract, parsed: origin?.writer.parsed ?? own }
+    const parsed =
+      origin?.writer.parsed ?? (await confirmedSchema(registry, subject, found.id, own))
+    return { ...contract, parsed }
   }
 
   #createWriter(target: Schema, id: SchemaId, isKey: boolean, rules?: WriteRules): PayloadWriter {

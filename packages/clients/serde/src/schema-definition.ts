@@ -12,7 +12,8 @@ export interface ReferenceDefinition {
   readonly subject?: string | undefined
   /**
    * Without a version the schema is looked up in its subject, and registered first if
-   * `autoRegisterSchemas` is on.
+   * `autoRegisterSchemas` is on. An Avro serializer fails if this version has other types than
+   * `schema`.
    */
   readonly version?: number | undefined
   readonly references?: readonly ReferenceDefinition[] | undefined

@@ -1,5 +1,10 @@
 // Determines the schema and the id with which a serializer writes to a subject.
-import { incompatibilities, InvalidSchemaError, serializeDescriptor } from '@samsa/schema'
+import {
+  hasSameLayout,
+  incompatibilities,
+  InvalidSchemaError,
+  serializeDescriptor,
+} from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import { inContext } from './options.ts'
 import type { SerializerOptions } from './options.ts'
@@ -136,4 +141,26 @@ export async function ownIdentity(
   }
 
   return await resolve(subject, root)
+}
+
+/**
+ * The schema with which to write the payloads of an id that the program's schema has got. Throws an
+ * InvalidSchemaError if readers would get other values from them.
+ */
+export async function confirmedSchema(
+  registry: SchemaRegistryClient,
+  subject: string,
+  id: number,
+  own: Schema,
+): Promise<Schema> {
+  if (own.type !== 'AVRO' || own.references.length === 0) return own
+  const stored = await parseStored(registry, {
+    subject,
+    ...(await registry.schemaById(id, subject)),
+  })
+  if (hasSameLayout(own, stored)) return own
+  throw new InvalidSchemaError(
+    `Schema ${id} of the subject ${subject} has other types in its references than the program's schema. ` +
+      "Check the versions of the program's references against this registry",
+  )
 }

@@ -76,3 +76,18 @@ test('if references lead to two versions of an Avro type, the first is used ever
   // What a reader gets that knows only the first version, as Confluent's do.
   assert.equal(bytes?.subarray(5).toString('hex'), 'c80126'.repeat(3))
 })
+
+const order = (schema: object, version?: number) =>
+  avro(record('Order', { price: 'Price' }), { references: [{ name: 'Price', schema, version }] })
+
+test('a serializer fails if its references are other Avro types in the registry', async (t) => {
+  const { register, write, read } = await start(t)
+  await register('Price', NET_FIRST)
+  const value = { price: PRICE }
+  await assert.rejects(write(order(TAX_FIRST, 1), value), /has other types in its references/)
+  assert.deepEqual(await read(await write(order({ ...NET_FIRST, doc: 'new' }, 1), value)), value)
+  // The normal form sorts the references, so another version of their shared type comes first.
+  const options = { normalizeSchemas: true, subjectNameStrategy: 'record' } as const
+  const unsorted = avro(PAIR, { references: PARTS.toReversed() })
+  await assert.rejects(write(unsorted, PRICES, options), /has other types in its references/)
+})

@@ -1,3 +1,4 @@
+export { hasSameLayout } from './avro/layout.ts'
 export type {
   AvroEnum,
   AvroField,

@@ -1,12 +1,13 @@
 // An Avro payload has no room for fields that its schema lacks. So a value that hides such fields
 // is written with the schema that it came with, its origin.
-import { holdsAll, InvalidSchemaError } from '@samsa/schema'
+import { formatSchema, hasSameLayout, holdsAll, InvalidSchemaError } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import type { SchemaId } from '@samsa/protocol'
 import type { SerializerOptions } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
-import type { SchemaIdentity } from './registry-entities.ts'
-import { RegistryError, unlessMissing } from './registry-errors.ts'
+import type { SchemaIdentity, SchemaInfo } from './registry-entities.ts'
+import { isMissing, RegistryError, unlessMissing } from './registry-errors.ts'
+import { parseStored } from './stored-schemas.ts'
 import type { StoredWriter } from './stored-schemas.ts'
 import { lookUpInSubject } from './subject-lookup.ts'
 
@@ -37,27 +38,38 @@ export class Origin {
     subject: string,
     { autoRegisterSchemas = true }: SerializerOptions,
   ): Promise<SchemaIdentity> {
-    const { schema, references } = this.writer
+    const info = await this.#spellFor(registry, subject)
     const failure = (reason: string): InvalidSchemaError =>
       new InvalidSchemaError(
         `The value was read with schema ${this.id}, and has content that the program's schema lacks. ` +
           `The subject ${subject} does not take that schema: ${reason}. ` +
           "Register it, or add the content to the program's schema, or set unknownFields to 'drop'",
       )
-    const found = await lookUpInSubject(
-      registry,
-      subject,
-      { schema, references },
-      { allowsOtherContext: !autoRegisterSchemas },
-    )
+    const allowsOtherContext = !autoRegisterSchemas
+    const found = await lookUpInSubject(registry, subject, info, { allowsOtherContext })
     if (found !== undefined) return found
     if (!autoRegisterSchemas) throw failure('autoRegisterSchemas is off')
     try {
-      return await registry.register(subject, { schema, references })
+      return await registry.register(subject, info)
     } catch (error) {
       const isRejected = error instanceof RegistryError && [409, 422].includes(error.status)
       throw isRejected ? failure(error.message) : error
     }
+  }
+
+  /** In another context or registry the references can name other types. They are then inlined. */
+  async #spellFor(registry: SchemaRegistryClient, subject: string): Promise<SchemaInfo> {
+    const { schema, references, parsed } = this.writer
+    if (parsed.references.length === 0) return { schema }
+    const there = await parseStored(registry, { subject, schema, references }).catch(
+      (error: unknown) => {
+        if (isMissing(error) || error instanceof InvalidSchemaError) return undefined
+        throw error
+      },
+    )
+    return there !== undefined && hasSameLayout(there, parsed)
+      ? { schema, references }
+      : { schema: formatSchema(parsed, 'resolved') }
   }
 }
 

@@ -91,3 +91,17 @@ test('a serializer fails if its references are other Avro types in the registry'
   const unsorted = avro(PAIR, { references: PARTS.toReversed() })
   await assert.rejects(write(unsorted, PRICES, options), /has other types in its references/)
 })
+
+test('a value that passes through to another context keeps the types of its references', async (t) => {
+  const { registry, register, write, read } = await start(t)
+  await register(':.other:Price', TAX_FIRST)
+  const smaller = avro(record('Order', {}))
+  const bytes = await write(order(NET_FIRST), { price: PRICE }, { context: '.in' })
+  const value = await read(bytes, smaller, { context: '.in' })
+  for (const context of ['.other', '.empty']) {
+    const passed = await write(smaller, value, { context })
+    assert.deepEqual(await read(passed, undefined, { context }), { price: PRICE })
+  }
+  await write(smaller, value, { context: '.in', subjectNameStrategy: 'record' })
+  assert.equal((await registry.version(':.in:Order')).references?.length, 1)
+})

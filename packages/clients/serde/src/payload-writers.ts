@@ -130,7 +130,8 @@ export class PayloadWriters {
       ownIdentity(registry, subject, definition, options))
     const contract = await findContract(registry, subject, found, options)
     const parsed =
-      origin?.writer.parsed ?? (await confirmedSchema(registry, subject, found.id, own))
+      origin?.writer.parsed ??
+      (await confirmedSchema(registry, { subject, id: found.id }, own, this.#recordName))
     return { ...contract, parsed }
   }
 

@@ -1,5 +1,7 @@
 // Determines the schema and the id with which a serializer writes to a subject.
+import { isDeepStrictEqual } from 'node:util'
 import {
+  findMessage,
   hasSameLayout,
   incompatibilities,
   InvalidSchemaError,
@@ -149,16 +151,23 @@ export async function ownIdentity(
  */
 export async function confirmedSchema(
   registry: SchemaRegistryClient,
-  subject: string,
-  id: number,
+  { subject, id }: { readonly subject: string; readonly id: number },
   own: Schema,
+  message: string | undefined,
 ): Promise<Schema> {
+  const fetchStored = async (): Promise<Schema> =>
+    await parseStored(registry, { subject, ...(await registry.schemaById(id, subject)) })
+  if (own.type === 'PROTOBUF') {
+    // Normalizing can move a nested message: it removes map entries, and sorts groups.
+    const { indexes } = findMessage(own, message)
+    const stored = indexes.length > 1 ? await fetchStored() : own
+    const hasMoved =
+      stored.type === 'PROTOBUF' &&
+      !isDeepStrictEqual(findMessage(stored, message).indexes, indexes)
+    return hasMoved ? stored : own
+  }
   if (own.type !== 'AVRO' || own.references.length === 0) return own
-  const stored = await parseStored(registry, {
-    subject,
-    ...(await registry.schemaById(id, subject)),
-  })
-  if (hasSameLayout(own, stored)) return own
+  if (hasSameLayout(own, await fetchStored())) return own
   throw new InvalidSchemaError(
     `Schema ${id} of the subject ${subject} has other types in its references than the program's schema. ` +
       "Check the versions of the program's references against this registry",

@@ -4,7 +4,13 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { TestContext } from 'node:test'
 import { startKafka } from '@samsa/testing'
-import { avro, schemaDeserializer, SchemaRegistryClient, schemaSerializer } from '../src/index.ts'
+import {
+  avro,
+  protobuf,
+  schemaDeserializer,
+  SchemaRegistryClient,
+  schemaSerializer,
+} from '../src/index.ts'
 import type { SchemaDefinition, SerializerOptions } from '../src/index.ts'
 
 const record = (name: string, types: Readonly<Record<string, string>>) => ({
@@ -104,4 +110,18 @@ test('a value that passes through to another context keeps the types of its refe
   }
   await write(smaller, value, { context: '.in', subjectNameStrategy: 'record' })
   assert.equal((await registry.version(':.in:Order')).references?.length, 1)
+})
+
+test('a nested Protobuf message has the indexes of the registered schema', async (t) => {
+  const { write, read } = await start(t)
+  // The normal form has no map entries, which Confluent's serializers spell out.
+  const text = `syntax = "proto3"; message Order {
+    repeated TagsEntry tags = 1;
+    message TagsEntry { option map_entry = true; string key = 1; string value = 2; }
+    message Paid { int32 paid = 1; }
+    message Refunded { int32 refunded = 1; }
+  }`
+  const paid = protobuf(text, { message: 'Order.Paid' })
+  const bytes = await write(paid, { paid: 5 }, { normalizeSchemas: true })
+  assert.deepEqual(await read(bytes), { paid: 5 })
 })

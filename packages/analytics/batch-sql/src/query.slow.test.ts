@@ -277,6 +277,21 @@ describe('queries', { concurrency: 2 }, () => {
     assert.deepEqual((await query('select unit from moved order by n')).rows, ['EUR', 'USD'])
   })
 
+  test('old records get the defaults of a newer version of a reference', async () => {
+    const root = { type: 'record', name: 'Root', fields: [{ name: 'part', type: 'Part' }] }
+    const using = (...fields: object[]) =>
+      avro(root, {
+        references: [{ name: 'Part', schema: { type: 'record', name: 'Part', fields } }],
+      })
+    const n = { name: 'n', type: 'int' }
+    await send('parts', using(n), { part: { n: 1 } })
+    await send('parts', using(n, { name: 'unit', type: 'string', default: 'EUR' }), {
+      part: { n: 2, unit: 'USD' },
+    })
+    const { rows } = await query('select part.unit from parts order by part.n')
+    assert.deepEqual(rows, ['EUR', 'USD'])
+  })
+
   test("Java's longs are bytes, also if they begin like a schema id", async () => {
     const { id } = await registry.register('counts-value', { schema: '"long"' })
     // Only the first is a valid long of Avro.

@@ -349,3 +349,27 @@ test("the registry puts a version's rules between the default and the overriding
   const later = record({ name: 'other', type: 'string' })
   assert.deepEqual((await write('merged', later, { other: '' }))?.subarray(5), bytes.subarray(5))
 })
+
+test('a migration runs between versions that differ only in their references', async () => {
+  const root = { type: 'record', name: 'Root', fields: [{ name: 'part', type: 'Part' }] }
+  const part = (name: string) => ({
+    type: 'record',
+    name: 'Part',
+    fields: [{ name, type: 'string', default: '' }],
+  })
+  const using = (name: string) => avro(root, { references: [{ name: 'Part', schema: part(name) }] })
+  const context = contextOf('parts')
+  const bytes = await schemaSerializer(registry, using('old'))({ part: { old: 'a' } }, context)
+  await registry.register('Part', { schema: JSON.stringify(part('new')) })
+  await registry.register('parts-value', {
+    schema: JSON.stringify(root),
+    references: [{ name: 'Part', subject: 'Part', version: 2 }],
+    ruleSet: { migrationRules: [{ name: 'up', type: 'UP', mode: 'UPGRADE' }] },
+  })
+  const UP: RuleExecutor = { compile: () => ({ message: () => ({ part: { new: 'moved' } }) }) }
+  const options = { rules: { executors: { UP } }, unknownFields: 'drop' } as const
+  const read = schemaDeserializer(registry, using('new'), options).read(bytes, context)
+  assert.deepEqual(await read, { part: { new: 'moved' } })
+  const latest = schemaSerializer(registry, using('old'), { ...options, useLatestVersion: true })
+  await assert.rejects(async () => latest({ part: { old: 'a' } }, context), /migration rules up/)
+})

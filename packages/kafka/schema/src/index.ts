@@ -53,7 +53,7 @@ export { isBuiltInImport } from './protobuf/built-in.ts'
 export { protoMessages } from './protobuf/link.ts'
 export { serializeDescriptor } from './protobuf/to-descriptor.ts'
 export type { ProtoEnum, ProtoField, ProtoMessage, ProtoScalar } from './protobuf/types.ts'
-export { allReferences } from './schema.ts'
+export { allReferences, hasSameText } from './schema.ts'
 export type {
   AvroSchema,
   JsonSchema,

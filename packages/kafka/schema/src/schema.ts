@@ -61,3 +61,13 @@ export function allReferences(references: readonly ResolvedReference[]): Map<str
   references.forEach(visit)
   return found
 }
+
+/** Whether two schemas have the same canonical text, and their references too. */
+export function hasSameText(one: Schema, other: Schema): boolean {
+  if (one.text !== other.text) return false
+  const [ours, theirs] = [allReferences(one.references), allReferences(other.references)]
+  return (
+    ours.size === theirs.size &&
+    [...ours].every(([name, { text }]) => theirs.get(name)?.text === text)
+  )
+}

@@ -259,10 +259,9 @@ export class PartDecoder {
       maxElements: MAX_PROCESSED_ELEMENTS,
     }
     const own = schemas().compileDecoder(schema, options)
-    const resolved =
-      reader.text === schema.text
-        ? own
-        : schemas().compileDecoder(schema, { ...options, reader, message })
+    const resolved = schemas().hasSameText(reader, schema)
+      ? own
+      : schemas().compileDecoder(schema, { ...options, reader, message })
     const type = toColumnType(schemas().dataTypeOf(reader, message))
     const isJson = schema.type === 'JSON'
     // The writer's schema knows the units. The reader's knows those of its defaults.

@@ -1,7 +1,13 @@
 // A reader's rules, in Confluent's order: the writer's encoding rules, the migrations to the
 // reader's version, and the domain rules.
 import type { DeserializerContext } from '@samsa/client'
-import { compileEncoder, InvalidSchemaError, protoMessageNames, splitPayload } from '@samsa/schema'
+import {
+  compileEncoder,
+  hasSameText,
+  InvalidSchemaError,
+  protoMessageNames,
+  splitPayload,
+} from '@samsa/schema'
 import type { Decoder, Schema } from '@samsa/schema'
 import { fail } from '@samsa/values/errors'
 import type { RegisteredSchema } from '../registry-entities.ts'
@@ -139,7 +145,7 @@ async function findRoute(
   writer: StoredWriter,
   { own, selected }: Reader,
 ): Promise<Route | undefined> {
-  const hasWritersShape = own === undefined || own.text === writer.parsed.text
+  const hasWritersShape = own === undefined || hasSameText(own, writer.parsed)
   if (hasWritersShape && (selected === undefined || selected.id === writer.id)) return undefined
   // The registry has found the id in another context.
   const isElsewhere = selected === undefined && writer.subject?.endsWith(`:${subject}`) === true
@@ -152,7 +158,7 @@ async function findRoute(
   const between = (start: number, end: number) => migrationsBetween(versions, start, end, options)
   let to = selected
   if (own !== undefined && options.useLatestWithMetadata === undefined && hasMigrations(versions)) {
-    const version = own.text === from.schema ? from : await findVersion(registry, versions, own)
+    const version = hasWritersShape ? from : await findVersion(registry, versions, own)
     const ahead = between(version?.version ?? from.version, selected?.version ?? Infinity)
     if (version === undefined && selected === undefined && ahead.length > 0)
       throw new InvalidSchemaError(

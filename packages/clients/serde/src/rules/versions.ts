@@ -1,6 +1,6 @@
 // The versions of a subject, and the migrations between them.
 import { isDeepStrictEqual } from 'node:util'
-import { InvalidSchemaError, normalizeSchema } from '@samsa/schema'
+import { allReferences, hasSameText, InvalidSchemaError, normalizeSchema } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import type { SchemaRegistryClient } from '../registry-client.ts'
 import type { RegisteredSchema, Rule, SchemaIdentity, SchemaInfo } from '../registry-entities.ts'
@@ -77,18 +77,34 @@ export function namesOf(migrations: readonly Migration[]): string {
   return migrations.flatMap(({ rules }) => rules.map(({ name }) => name)).join(', ')
 }
 
-/** The latest version that is a program's own schema, in whichever spelling. */
+/**
+ * The latest version that is a program's own schema, in whichever spelling. One that also has the
+ * program's references is preferred.
+ */
 export async function findVersion(
   registry: SchemaRegistryClient,
   versions: readonly RegisteredSchema[],
   own: Schema,
 ): Promise<RegisteredSchema | undefined> {
   const verbatim = versions.findLast(({ schema }) => schema === own.text)
-  if (verbatim !== undefined) return verbatim
-  const { text } = normalizeSchema(own)
-  for (const stored of versions.toReversed())
-    if (normalizeSchema(await parseStored(registry, stored)).text === text) return stored
-  return undefined
+  if (verbatim !== undefined && own.references.length === 0) return verbatim
+  const [text, references] = [normalizeSchema(own).text, normalReferences(own)]
+  let similar = verbatim
+  for (const stored of versions.toReversed()) {
+    const parsed = await parseStored(registry, stored)
+    if (normalizeSchema(parsed).text !== text) continue
+    if (isDeepStrictEqual(normalReferences(parsed), references)) return stored
+    similar ??= stored
+  }
+  return similar
+}
+
+function normalReferences({ references }: Schema): Set<string> {
+  return new Set(
+    allReferences(references)
+      .values()
+      .map((used) => normalizeSchema(used).text),
+  )
 }
 
 /**
@@ -120,7 +136,7 @@ export async function rejectWriterMigrations(
   target: { readonly id: number; readonly parsed: Schema },
   settings: RuleSettings,
 ): Promise<void> {
-  if (settings.ignoreRules === true || own.text === target.parsed.text) return
+  if (settings.ignoreRules === true || hasSameText(own, target.parsed)) return
   const versions = await listVersions(registry, subject)
   if (!hasMigrations(versions)) return
   const from = (await findVersion(registry, versions, own))?.version ?? Infinity

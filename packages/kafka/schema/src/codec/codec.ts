@@ -7,6 +7,7 @@ import { InvalidSchemaError } from '../invalid-schema.ts'
 import { protoMessages } from '../protobuf/link.ts'
 import { withNested } from '../protobuf/types.ts'
 import type { ProtoMessage } from '../protobuf/types.ts'
+import { allReferences, hasSameText } from '../schema.ts'
 import type { JsonSchema, ProtobufSchema, Schema } from '../schema.ts'
 import { avroDecoder, holdsAllOf } from './avro-decoder.ts'
 import { avroEncoder, findAvroOrigin } from './avro-encoder.ts'
@@ -141,10 +142,11 @@ export function compileEncoder(schema: Schema, options: EncoderOptions = {}): En
  */
 function resolvingJsonEncoder(own: JsonSchema, target: JsonSchema, options: ValueOptions): Write {
   const { validate = true, bigints = true } = options
-  const schemas = own.text === target.text ? [target] : [own, target]
+  const schemas = hasSameText(own, target) ? [target] : [own, target]
   const validators = validate ? schemas.map((schema) => jsonValidator(schema, false)) : []
   const write = jsonEncoder(validators, bigints)
-  if (schemas.length === 1 || !own.text.includes('"default"')) return write
+  const parts = [own, ...allReferences(own.references).values()]
+  if (schemas.length === 1 || !parts.some(({ text }) => text.includes('"default"'))) return write
   const attempts = [jsonValidator(own, true), () => undefined]
   const [writeBare, addDefaults] = [jsonEncoder([], bigints), jsonDecoder(attempts, undefined)]
   return (writer, value) =>
@@ -195,7 +197,7 @@ export function compileDecoder(writer: Schema, options: DecoderOptions = {}): De
   }
   if (writer.type === 'JSON' && reader.type === 'JSON') {
     // A default does not have to match its own schema, and must not make a valid record unreadable.
-    const attempts = reader.text !== writer.text ? [true, false] : [false]
+    const attempts = hasSameText(reader, writer) ? [false] : [true, false]
     const validators = validate
       ? attempts.map((useDefaults) => jsonValidator(reader, useDefaults))
       : []

@@ -75,3 +75,19 @@ test('values are written and read as by JSON.stringify and JSON.parse, and valid
     /UTF-8/,
   )
 })
+
+test('two versions with the same text differ if their references do', () => {
+  const using = (part: object) =>
+    parseSchema({
+      type: 'JSON',
+      text: '{"properties":{"part":{"$ref":"part.json"}}}',
+      references: [
+        { name: 'part.json', schema: parseSchema({ type: 'JSON', text: JSON.stringify(part) }) },
+      ],
+    })
+  const [old, next] = [using({}), using({ properties: { unit: { default: 'EUR' } } })]
+  const decode = compileDecoder(old, { reader: next })
+  assert.deepEqual(decode(Buffer.from('{"part":{}}'), 0), { part: { unit: 'EUR' } })
+  const { encode } = compileEncoder(next, { target: old })
+  assert.equal(encode({ part: {} }).toString(), '{"part":{"unit":"EUR"}}')
+})

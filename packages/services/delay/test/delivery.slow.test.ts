@@ -105,6 +105,27 @@ test('a queue that is created again starts without the progress of the old one',
   assert.equal(await readValues(kafka), 'old,a,b')
 })
 
+test('a producer does not create a deleted queue as an ordinary topic', async () => {
+  await using kafka = await startKafka({ topics: [{ name: 'jobs', delays: true }] })
+  await kafka.deleteTopic('jobs.delayed')
+  await kafka.client().producer().send({ topic: 'jobs.delayed', value: 'new' })
+  await kafka.records('jobs', { atLeast: 1, timeoutMs: 30_000 })
+  assert.equal(await readValues(kafka), 'new')
+})
+
+test('a reader that waits for rejected records does not create their topic', async () => {
+  await using kafka = await startKafka({ topics: [{ name: 'jobs', delays: true }] })
+  await using cluster = connect(kafka)
+  await cluster.refresh(['jobs.delayed.refused'], { autoCreate: true })
+  // The queue takes it, but with the header of its delivery it exceeds the default limit.
+  const producer = kafka.client().producer({ maxRequestSize: 2_000_000 })
+  await producer.send({ topic: 'jobs.delayed', value: 'x'.repeat(1_048_500) })
+  await producer.send({ topic: 'jobs.delayed', value: 'next' })
+  await kafka.records('jobs', { atLeast: 1, timeoutMs: 30_000 })
+  assert.equal(await readValues(kafka), 'next')
+  assert.equal((await kafka.records('jobs.delayed.refused')).length, 1)
+})
+
 test('a topic that could lose records does not become a queue', async () => {
   await using kafka = await startKafka({ topics: ['jobs', 'jobs.delayed'] })
   await using cluster = connect(kafka)

@@ -1,3 +1,4 @@
+import { delayedTopicsIn, topicsByQueue } from '@samsa/config'
 import type { PartitionRegistration, TopicImage } from '@samsa/metadata'
 import { apis, ZERO_UUID } from '@samsa/protocol'
 import type { Input, MetadataRequest, MetadataResponse } from '@samsa/protocol'
@@ -8,6 +9,7 @@ import {
   clusterOperations,
 } from '../security/authorization/authorized-operations.ts'
 import { eachOf, found } from '../security/authorization/needs.ts'
+import { ALL_BROKERS } from '../security/authorization/reserved-resources.ts'
 import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
@@ -149,10 +151,21 @@ function* describeTopics(
     // The creation counts for the client's mutation quota, but must not mute a connection that may
     // carry its records.
     const throttle = createThrottle(context.quotas, call.session.principal.name, call.clientId)
-    context.autoTopicCreation.create(creatable, { ...buildCaller(call), throttle })
+    const names = withoutDelayTopics(context, creatable)
+    context.autoTopicCreation.create(names, { ...buildCaller(call), throttle })
   }
   pushAll(results, failed)
   return results
+}
+
+/**
+ * The scheduler creates the queue of a topic with delays, and its topic of rejected records. With
+ * the default configuration they would lose records, or stop the delivery.
+ */
+function withoutDelayTopics(context: BrokerContext, names: readonly string[]): string[] {
+  const switches = context.metadata.image.configs.get(ALL_BROKERS)?.values ?? new Map()
+  const delayTopics = topicsByQueue(delayedTopicsIn(switches))
+  return names.filter((name) => !delayTopics.has(name))
 }
 
 function* describe(

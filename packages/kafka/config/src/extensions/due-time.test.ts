@@ -13,7 +13,12 @@ test('a delay counts from the timestamp, and a time in the past means now', () =
   assert.deepEqual(due(), { dueMs: NOW })
   assert.deepEqual(due(['delay-ms', '1'], ['delay-ms', '500']), { dueMs: NOW + 500 })
   assert.deepEqual(due(['deliver-at', String(NOW + 7)]), { dueMs: NOW + 7 })
-  assert.deepEqual(due(['deliver-at', '2027-01-01T02:00+01:00']), { dueMs: NOW + 3_600_000 })
+  for (const time of [
+    '2027-01-01T02:00+01:00',
+    '2027-01-01T02:00:00+0100',
+    '2027-01-01 02:00:00+01',
+  ])
+    assert.deepEqual(due(['deliver-at', time]), { dueMs: NOW + 3_600_000 })
   assert.deepEqual(due(['deliver-at', '0']), { dueMs: NOW })
 })
 

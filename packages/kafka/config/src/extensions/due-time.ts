@@ -1,5 +1,5 @@
 import type { RecordHeader } from '@samsa/protocol'
-import { isDay } from '@samsa/values'
+import { readIsoTimestamp, toEpochMs } from '@samsa/values/time'
 
 export const DELAY_HEADERS = {
   /** Milliseconds after the record has reached the queue. */
@@ -16,7 +16,6 @@ export const DELAY_HEADERS = {
 const MAX_DELAY_DAYS = 366
 const MAX_DELAY_MS = MAX_DELAY_DAYS * 86_400_000
 const MILLISECONDS = /^\d{1,15}$/
-const ISO_TIME = /^\d{4}-\d\d-\d\dT\d\d:\d\d(:\d\d(\.\d{1,9})?)?(Z|[+-]\d\d:\d\d)$/
 
 export interface DueTime {
   readonly dueMs: number
@@ -48,7 +47,8 @@ export function parseDueTime(timestampMs: number, headers: readonly RecordHeader
 
 function parseTime(text: string): number {
   if (MILLISECONDS.test(text)) return Number(text)
-  return ISO_TIME.test(text) && isDay(text.slice(0, 10)) ? Date.parse(text) : NaN
+  const time = readIsoTimestamp(text)
+  return time?.nanos === undefined || time.offsetMs === undefined ? NaN : toEpochMs(time)
 }
 
 function textOf(headers: readonly RecordHeader[], name: string): string | undefined {

@@ -131,7 +131,7 @@ export class PayloadWriters {
     const contract = await findContract(registry, subject, found, options)
     const parsed =
       origin?.writer.parsed ??
-      (await confirmedSchema(registry, { subject, id: found.id }, own, this.#recordName))
+      (await confirmedSchema(registry, subject, found, own, this.#recordName))
     return { ...contract, parsed }
   }
 

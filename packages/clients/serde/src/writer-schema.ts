@@ -18,7 +18,7 @@ import type {
   SchemaReference,
   SchemaType,
 } from './registry-entities.ts'
-import { RegistryError, SCHEMA_NOT_FOUND } from './registry-errors.ts'
+import { isMissing, RegistryError, SCHEMA_NOT_FOUND } from './registry-errors.ts'
 import { parseTree, textOf } from './schema-definition.ts'
 import type { SchemaTree } from './schema-definition.ts'
 import { parseStored } from './stored-schemas.ts'
@@ -151,12 +151,22 @@ export async function ownIdentity(
  */
 export async function confirmedSchema(
   registry: SchemaRegistryClient,
-  { subject, id }: { readonly subject: string; readonly id: number },
+  subject: string,
+  found: SchemaIdentity & Partial<SchemaInfo>,
   own: Schema,
   message: string | undefined,
 ): Promise<Schema> {
-  const fetchStored = async (): Promise<Schema> =>
-    await parseStored(registry, { subject, ...(await registry.schemaById(id, subject)) })
+  const { id, schema } = found
+  async function fetchStored(): Promise<Schema> {
+    const stored = await registry.schemaById(id, subject).catch((error: unknown) => {
+      // A follower of Confluent's registry may not know an id yet that its leader has just given.
+      if (schema === undefined || !isMissing(error)) throw error
+      return { ...found, schema }
+    })
+    // Others may have registered the well-known imports, in subjects that this program cannot read.
+    const needed = own.references.length === 0 ? [] : stored.references
+    return await parseStored(registry, { subject, ...stored, references: needed })
+  }
   if (own.type === 'PROTOBUF') {
     // Normalizing can move a nested message: it removes map entries, and sorts groups.
     const { indexes } = findMessage(own, message)

@@ -6,7 +6,13 @@ import { toolkit } from '@samsa/client'
 import { createNodeWorld, nodeWeb } from '@samsa/node-runtime'
 import type { WebRequest } from '@samsa/ports'
 import { startKafka } from '@samsa/testing'
-import { avro, schemaDeserializer, SchemaRegistryClient, schemaSerializer } from '../src/index.ts'
+import {
+  avro,
+  protobuf,
+  schemaDeserializer,
+  SchemaRegistryClient,
+  schemaSerializer,
+} from '../src/index.ts'
 import type { RuleExecutor, SchemaInfo } from '../src/index.ts'
 
 const broker = await startKafka({ registry: true })
@@ -109,4 +115,27 @@ test('a reader of the latest version takes the schema of the writer if there is 
   const bytes = await schemaSerializer(registry, avro(V1))({ text: 'a' }, of('written'))
   const deserialize = schemaDeserializer(registry, undefined, { useLatestVersion: true })
   assert.deepEqual(await deserialize.read(bytes, of('copied')), { text: 'a' })
+})
+
+const NESTED = 'message Outer { message Inner { int32 n = 1; } }'
+
+test('a writer does not need a follower to know the id that it has just got', async () => {
+  const lagging = proxied(/schemas\/ids/, [404, '{"error_code":40403}'], Infinity)
+  const nested = protobuf(`syntax = "proto3"; ${NESTED}`, { message: 'Outer.Inner' })
+  assert.ok(await schemaSerializer(lagging, nested)({ n: 1 }, of('nested')))
+  const root = { type: 'record', name: 'Root', fields: [{ name: 'r', type: 'R' }] }
+  const referring = avro(root, { references: [{ name: 'R', schema: V1 }] })
+  assert.ok(await schemaSerializer(lagging, referring)({ r: { text: 'a' } }, of('referring')))
+})
+
+test('a writer needs no right to the subject of a well-known import', async () => {
+  const [schemaType, name] = ['PROTOBUF', 'google/protobuf/empty.proto'] as const
+  const empty = 'syntax = "proto3"; package google.protobuf; message Empty {}'
+  await registry.register('empty', { schemaType, schema: empty })
+  const schema = `syntax = "proto3"; import "${name}"; ${NESTED}`
+  const references = [{ name, subject: 'empty', version: 1 }]
+  const { id } = await registry.register('known-value', { schemaType, schema, references })
+  const limited = proxied(/subjects\/empty/, [403, '{"error_code":40301}'], Infinity)
+  const serialize = schemaSerializer(limited, protobuf(schema, { message: 'Outer.Inner' }))
+  assert.equal((await serialize({ n: 1 }, of('known')))?.readInt32BE(1), id)
 })

@@ -10,6 +10,7 @@ import {
 } from '@samsa/schema'
 import type { Encoder, Schema } from '@samsa/schema'
 import { Cached, perTopic } from './cached.ts'
+import { confirmedSchema } from './confirmed-schema.ts'
 import { resolveSubject } from './options.ts'
 import type { Destination, SerializerOptions } from './options.ts'
 import { Origin } from './origins.ts'
@@ -21,7 +22,7 @@ import { findContract, rejectWriterMigrations } from './rules/versions.ts'
 import { parseTree } from './schema-definition.ts'
 import type { SchemaDefinition } from './schema-definition.ts'
 import { withoutDerivedCheck } from './validation.ts'
-import { confirmedSchema, ownIdentity, selectedSchema, selectsSchema } from './writer-schema.ts'
+import { ownIdentity, selectedSchema, selectsSchema } from './writer-schema.ts'
 import type { WriterSchema } from './writer-schema.ts'
 
 export interface PayloadWriter {

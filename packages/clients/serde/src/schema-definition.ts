@@ -12,7 +12,7 @@ export interface ReferenceDefinition {
   readonly subject?: string | undefined
   /**
    * Without a version the schema is looked up in its subject, and registered first if
-   * `autoRegisterSchemas` is on. An Avro serializer fails if this version has other types than
+   * `autoRegisterSchemas` is on. A serializer fails if this version has other types or tags than
    * `schema`.
    */
   readonly version?: number | undefined

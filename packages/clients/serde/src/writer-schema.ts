@@ -1,12 +1,5 @@
 // Determines the schema and the id with which a serializer writes to a subject.
-import { isDeepStrictEqual } from 'node:util'
-import {
-  findMessage,
-  hasSameLayout,
-  incompatibilities,
-  InvalidSchemaError,
-  serializeDescriptor,
-} from '@samsa/schema'
+import { incompatibilities, InvalidSchemaError, serializeDescriptor } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import { inContext } from './options.ts'
 import type { SerializerOptions } from './options.ts'
@@ -18,7 +11,7 @@ import type {
   SchemaReference,
   SchemaType,
 } from './registry-entities.ts'
-import { isMissing, RegistryError, SCHEMA_NOT_FOUND } from './registry-errors.ts'
+import { RegistryError, SCHEMA_NOT_FOUND } from './registry-errors.ts'
 import { parseTree, textOf } from './schema-definition.ts'
 import type { SchemaTree } from './schema-definition.ts'
 import { parseStored } from './stored-schemas.ts'
@@ -143,43 +136,4 @@ export async function ownIdentity(
   }
 
   return await resolve(subject, root)
-}
-
-/**
- * The schema with which to write the payloads of an id that the program's schema has got. Throws an
- * InvalidSchemaError if readers would get other values from them.
- */
-export async function confirmedSchema(
-  registry: SchemaRegistryClient,
-  subject: string,
-  found: SchemaIdentity & Partial<SchemaInfo>,
-  own: Schema,
-  message: string | undefined,
-): Promise<Schema> {
-  const { id, schema } = found
-  async function fetchStored(): Promise<Schema> {
-    const stored = await registry.schemaById(id, subject).catch((error: unknown) => {
-      // A follower of Confluent's registry may not know an id yet that its leader has just given.
-      if (schema === undefined || !isMissing(error)) throw error
-      return { ...found, schema }
-    })
-    // Others may have registered the well-known imports, in subjects that this program cannot read.
-    const needed = own.references.length === 0 ? [] : stored.references
-    return await parseStored(registry, { subject, ...stored, references: needed })
-  }
-  if (own.type === 'PROTOBUF') {
-    // Normalizing can move a nested message: it removes map entries, and sorts groups.
-    const { indexes } = findMessage(own, message)
-    const stored = indexes.length > 1 ? await fetchStored() : own
-    const hasMoved =
-      stored.type === 'PROTOBUF' &&
-      !isDeepStrictEqual(findMessage(stored, message).indexes, indexes)
-    return hasMoved ? stored : own
-  }
-  if (own.type !== 'AVRO' || own.references.length === 0) return own
-  if (hasSameLayout(own, await fetchStored())) return own
-  throw new InvalidSchemaError(
-    `Schema ${id} of the subject ${subject} has other types in its references than the program's schema. ` +
-      "Check the versions of the program's references against this registry",
-  )
 }

@@ -6,6 +6,7 @@ import type { TestContext } from 'node:test'
 import { startKafka } from '@samsa/testing'
 import {
   avro,
+  jsonSchema,
   protobuf,
   schemaDeserializer,
   SchemaRegistryClient,
@@ -124,4 +125,48 @@ test('a nested Protobuf message has the indexes of the registered schema', async
   const paid = protobuf(text, { message: 'Order.Paid' })
   const bytes = await write(paid, { paid: 5 }, { normalizeSchemas: true })
   assert.deepEqual(await read(bytes), { paid: 5 })
+})
+
+test('a serializer fails if its references are other Protobuf types in the registry', async (t) => {
+  const { registry, write, read } = await start(t)
+  const price = (fields: string) => `syntax = "proto3"; message Price {
+    ${fields}
+    repeated TagsEntry tags = 3;
+    message TagsEntry { option map_entry = true; string key = 1; Price value = 2; }
+    oneof kind { Unit unit = 5; string other = 4; }
+    optional string note = 6 [(confluent.field_meta).tags = "PII"];
+    enum Unit { USD = 0; EUR = 2; CHF = 1; }
+  }`
+  const using = (fields: string, version?: number) =>
+    protobuf('syntax = "proto3"; import "price.proto"; message Order { Price price = 1; }', {
+      references: [{ name: 'price.proto', schema: price(fields), version }],
+    })
+  const value = { price: PRICE }
+  await write(using('int32 net = 1; int32 tax = 2;'), value, { normalizeSchemas: true })
+  assert.deepEqual(await registry.versions('price.proto'), [1])
+  await assert.rejects(write(using('int32 tax = 1; int32 net = 2;', 1), value), /has other types/)
+  const bytes = await write(using('int32 tax = 2; int32 net = 1;', 1), value)
+  assert.partialDeepStrictEqual(await read(bytes), value)
+})
+
+test('a serializer fails if its references are other JSON types in the registry', async (t) => {
+  const { write, read } = await start(t)
+  const using = (schema: object, version?: number) =>
+    jsonSchema(
+      { type: 'object', properties: { net: { $ref: 'net.json' } } },
+      { references: [{ name: 'net.json', schema, version }] },
+    )
+  const number = { title: 'Net', oneOf: [{ type: 'null' }, { type: 'integer' }] }
+  await write(using(number), { net: 1 }, { normalizeSchemas: true })
+  await assert.rejects(write(using({ type: 'string' }, 1), { net: 'a' }), /has other types/)
+  const bytes = await write(using({ ...number, description: 'new' }, 1), { net: 1 })
+  assert.deepEqual(await read(bytes), { net: 1 })
+})
+
+test('a serializer fails if its references have other tags in the registry', async (t) => {
+  const { register, write } = await start(t)
+  const fields = NET_FIRST.fields.map((field) => ({ ...field, 'confluent:tags': ['PII'] }))
+  await register('Price', { ...NET_FIRST, fields })
+  await assert.rejects(write(order(NET_FIRST, 1), { price: PRICE }), /has other tags/)
+  assert.ok(await write(order({ ...NET_FIRST, fields }, 1), { price: PRICE }))
 })

@@ -8,6 +8,7 @@ import {
   avro,
   jsonSchema,
   protobuf,
+  rejectReadRules,
   schemaDeserializer,
   SchemaRegistryClient,
   schemaSerializer,
@@ -169,4 +170,19 @@ test('a serializer fails if its references have other tags in the registry', asy
   await register('Price', { ...NET_FIRST, fields })
   await assert.rejects(write(order(NET_FIRST, 1), { price: PRICE }), /has other tags/)
   assert.ok(await write(order({ ...NET_FIRST, fields }, 1), { price: PRICE }))
+})
+
+test('a reader without rules tells versions apart by their references', async (t) => {
+  const { registry, register } = await start(t)
+  const schema = JSON.stringify(record('Order', { price: 'Price' }))
+  const ruleSet = { migrationRules: [{ name: 'up', type: 'UP', mode: 'UPGRADE' }] } as const
+  for (const [index, price] of [NET_FIRST, TAX_FIRST].entries()) {
+    await register('Price', price)
+    const references = [{ name: 'Price', subject: 'Price', version: index + 1 }]
+    await registry.register('t-value', { schema, references, ruleSet })
+  }
+  const check = async (version: number) =>
+    await rejectReadRules(registry, 't-value', await registry.version('t-value', version), '')
+  await assert.rejects(check(1), /not executed here: up/)
+  await check(2)
 })

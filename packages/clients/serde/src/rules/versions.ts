@@ -165,7 +165,10 @@ export async function rejectReadRules(
 ): Promise<void> {
   const versions = await listVersions(registry, subject)
   const from = versions.findLast(
-    ({ schema, ruleSet }) => schema === writer.schema && isDeepStrictEqual(ruleSet, writer.ruleSet),
+    ({ schema, references, ruleSet }) =>
+      schema === writer.schema &&
+      isDeepStrictEqual(references ?? [], writer.references ?? []) &&
+      isDeepStrictEqual(ruleSet, writer.ruleSet),
   )
   const migrations = migrationsBetween(versions, from?.version ?? Infinity, Infinity, {})
   const rules = [...recordRules(writer, 'READ', {}), ...migrations.flatMap((step) => step.rules)]

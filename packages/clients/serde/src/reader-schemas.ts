@@ -6,14 +6,12 @@ import { inContext, resolveSubject } from './options.ts'
 import type { DeserializerOptions } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { RegisteredSchema } from './registry-entities.ts'
-import { RegistryError, SCHEMA_NOT_FOUND } from './registry-errors.ts'
+import { RegistryError, SCHEMA_NOT_FOUND, SUBJECT_NOT_FOUND } from './registry-errors.ts'
 import { loadReadRules } from './rules/read-rules.ts'
 import type { ReadRules } from './rules/read-rules.ts'
 import { parseStored } from './stored-schemas.ts'
 import type { StoredWriter } from './stored-schemas.ts'
 import { latestVersion } from './writer-schema.ts'
-
-const SUBJECT_NOT_FOUND = 40401
 
 interface ReaderSchemas {
   /** The schema of the payload after the rules. */

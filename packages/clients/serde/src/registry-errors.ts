@@ -18,6 +18,8 @@ export class RegistryError extends Error {
   }
 }
 
+/** Confluent's code for an unknown subject. */
+export const SUBJECT_NOT_FOUND = 40401
 /** Confluent's code for an unknown schema. */
 export const SCHEMA_NOT_FOUND = 40403
 

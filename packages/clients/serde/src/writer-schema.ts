@@ -15,7 +15,7 @@ import { RegistryError, SCHEMA_NOT_FOUND } from './registry-errors.ts'
 import { parseTree, textOf } from './schema-definition.ts'
 import type { SchemaTree } from './schema-definition.ts'
 import { parseStored } from './stored-schemas.ts'
-import { lookUpInSubject } from './subject-lookup.ts'
+import { latestInSubject, lookUpInSubject } from './subject-lookup.ts'
 
 export interface WriterSchema extends SchemaIdentity, Pick<SchemaInfo, 'ruleSet' | 'metadata'> {
   readonly parsed: Schema
@@ -80,7 +80,7 @@ export async function latestVersion(
   { useLatestWithMetadata: properties }: SerializerOptions,
 ): Promise<RegisteredSchema> {
   return await (properties === undefined
-    ? registry.version(subject)
+    ? latestInSubject(registry, subject)
     : registry.latestWithMetadata(subject, properties))
 }
 

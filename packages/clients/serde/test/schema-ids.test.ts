@@ -186,3 +186,13 @@ test('a reader without rules tells versions apart by their references', async (t
   await assert.rejects(check(1), /not executed here: up/)
   await check(2)
 })
+
+test('the latest version of another context does not stand in for a soft-deleted subject', async (t) => {
+  const { registry, register, write, read } = await start(t)
+  await register(':.staging:t-value', TAX_FIRST)
+  const send = () => write(avro(TAX_FIRST), PRICE, { useLatestVersion: true })
+  assert.deepEqual(await read(await send()), PRICE)
+  await register('t-value', NET_FIRST)
+  await registry.deleteSubject('t-value')
+  await assert.rejects(send(), { errorCode: 40401 })
+})

@@ -1,6 +1,12 @@
 // The keys and values of topics with schemas. `@samsa/serde` is loaded only by tests that have some.
 import type { KeyOf, Outgoing, TopicMap, ValueOf } from '@samsa/serde'
-import { jsonWriter, SchemaRegistryClient, TopicSerdes, unlessMissing } from '@samsa/serde'
+import {
+  jsonWriter,
+  latestInSubject,
+  SchemaRegistryClient,
+  TopicSerdes,
+  unlessMissing,
+} from '@samsa/serde'
 import type { World } from '@samsa/ports'
 import { messageOf } from '@samsa/stdx'
 import { isJson, plainFormat, toBytes } from './records.ts'
@@ -48,7 +54,7 @@ function subjectFormat(registry: SchemaRegistryClient, subject: string): RecordF
     ...plainFormat,
     async encode(value, isKey, headers) {
       if (isKey || !isJson(value)) return await plainFormat.encode(value, isKey, headers)
-      loading ??= unlessMissing(registry.version(subject)).then(
+      loading ??= unlessMissing(latestInSubject(registry, subject)).then(
         (stored) => stored && jsonWriter(registry, stored),
       )
       const write = await loading

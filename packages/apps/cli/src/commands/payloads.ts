@@ -278,10 +278,11 @@ async function schemaWriter(
   message: string | undefined,
   options: PayloadOptions,
 ): Promise<{ encode: (text: string) => Buffer; messages: string[] }> {
-  const { jsonWriter, parseRuleSettings, parseStored } = await import('@samsa/serde')
+  const { jsonWriter, latestInSubject, parseRuleSettings, parseStored } =
+    await import('@samsa/serde')
   const { protoMessages } = await import('@samsa/schema')
   const registry = await openRegistry(options)
-  const stored = await registry.version(subject)
+  const stored = await latestInSubject(registry, subject)
   const write = await jsonWriter(registry, stored, {
     message,
     ignoreRules: options.ignoreRules,

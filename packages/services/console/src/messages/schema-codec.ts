@@ -3,7 +3,7 @@ import { readFraming } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, indexedMessageName, keepBranches } from '@samsa/schema'
 import type { Decoder } from '@samsa/schema'
-import { jsonWriter, loadReadRules, parseStored, WITHOUT_KEYS } from '@samsa/serde'
+import { jsonWriter, latestInSubject, loadReadRules, parseStored, WITHOUT_KEYS } from '@samsa/serde'
 import type { SchemaRegistryClient } from '@samsa/serde'
 import { unlessThrown } from '@samsa/stdx'
 import { DISPLAY_LIMITS, parseJsonDigits, printJson } from '@samsa/values'
@@ -115,7 +115,7 @@ export async function subjectWriter(
   subject: string,
   ignoreRules: boolean,
 ): Promise<((json: unknown) => Buffer) | null> {
-  const stored = await ifAvailable(registry.version(subject))
+  const stored = await ifAvailable(latestInSubject(registry, subject))
   return stored && (await jsonWriter(registry, stored, { ignoreRules, rules: WITHOUT_KEYS }))
 }
 
@@ -123,7 +123,7 @@ export async function schemaHelp(
   registry: SchemaRegistryClient,
   subject: string,
 ): Promise<SchemaHelp> {
-  const stored = await registry.version(subject)
+  const stored = await latestInSubject(registry, subject)
   const schema = await parseStored(registry, stored)
   const example = printJson(generateExample(schema, registry.clock.nowMs()), 2)
   return {

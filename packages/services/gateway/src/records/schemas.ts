@@ -4,6 +4,7 @@ import type { BoundedRecord } from '@samsa/protocol'
 import { compileDisplayDecoder, InvalidSchemaError } from '@samsa/schema'
 import {
   jsonWriter,
+  latestInSubject,
   RegistryError,
   RegistryUnavailableError,
   schemaDeserializer,
@@ -98,7 +99,7 @@ export class Schemas {
   }
 
   async #load(subject: string): Promise<Encode | undefined> {
-    const stored = await unlessMissing(this.#registry.version(subject))
+    const stored = await unlessMissing(latestInSubject(this.#registry, subject))
     if (stored === undefined) return undefined
     const write = await jsonWriter(this.#registry, stored, {
       ignoreRules: this.#ignoreRules,

@@ -4,6 +4,7 @@ import { parseSchema, splitPayload } from '@samsa/schema'
 import { dataTypeOf } from '@samsa/schema/types'
 import {
   findContract,
+  latestInSubject,
   loadWriteRules,
   lookUpInSubject,
   parseStored,
@@ -102,7 +103,8 @@ async function loadTarget(
     return await foreign(await registry.schemaById(schemaId, subject), schemaId)
   const own = { schemaType: schemaTypeOf(format), schema: ownSchema(format, type) }
   const known = await lookUpInSubject(registry, subject, own)
-  const latest = known === undefined ? await unlessMissing(registry.version(subject)) : undefined
+  const latest =
+    known === undefined ? await unlessMissing(latestInSubject(registry, subject)) : undefined
   if (latest !== undefined && (latest.schemaType ?? 'AVRO') === own.schemaType) {
     const target = await foreign(latest, latest.id)
     const latestType = unlessThrown(() => dataTypeOf(target.schema, message))

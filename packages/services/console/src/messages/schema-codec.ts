@@ -31,6 +31,10 @@ export interface SchemaDecoder {
  * With the topic's subject the registry also finds ids of other contexts. But dead letters have
  * other subjects.
  */
+async function fetchById(registry: SchemaRegistryClient, id: number, subject: string) {
+  return (await ifAvailable(registry.schemaById(id, subject))) ?? (await registry.schemaById(id))
+}
+
 export async function loadDecoder(
   registry: SchemaRegistryClient,
   id: SchemaId,
@@ -42,7 +46,7 @@ export async function loadDecoder(
   const stored =
     typeof id === 'string'
       ? await registry.schemaByGuid(id)
-      : ((await ifAvailable(registry.schemaById(id, subject))) ?? (await registry.schemaById(id)))
+      : await fetchById(registry, id, subject)
   const schema = await parseStored(registry, { subject, ...stored })
   const schemaId = typeof id === 'number' ? id : stored.id
   const details = { schemaType: schema.type, ...(schemaId !== undefined && { schemaId }) }
@@ -93,11 +97,11 @@ export async function encodeWithSchema(
   source?: RawRecord,
 ): Promise<Buffer> {
   if (schemaId === undefined) rejectWith(400, 'The format schema needs a schemaId')
-  const stored = {
-    ...(await registry.schemaById(schemaId)),
-    id: schemaId,
-    subject: `${topic}-${part}`,
-  }
+  const subject = `${topic}-${part}`
+  const found = await fetchById(registry, schemaId, subject)
+  // The references are in the context of the id.
+  const context = /^:\.[^:]*:/.exec(found.subject ?? '')?.[0] ?? ''
+  const stored = { ...found, id: schemaId, subject: context + subject }
   const options = { message: messageName, ignoreRules, rules: WITHOUT_KEYS }
   const write = await jsonWriter(registry, stored, options)
   const json = parseJsonDigits(text)

@@ -54,6 +54,24 @@ test('schemas keep their ids and references, and an id that is taken is reported
   assert.equal(await ours.mode('order'), 'READWRITE')
 })
 
+test('an id with the same text is reported if it has other references here', async () => {
+  await using registries = await startRegistries()
+  const { theirs, ours, copy } = registries
+  const order = (subject: string) => ({
+    schema: record('Order', 'Price'),
+    references: [{ name: 'Price', subject, version: 1 }],
+  })
+  for (const registry of [theirs, ours])
+    for (const type of ['long', 'string'])
+      await registry.register(type, { schema: record('Price', type) })
+  await theirs.register('order', order('long'))
+  await ours.register('order', order('string'))
+  for (const type of ['long', 'string'])
+    await ours.register(`:.staging:${type}`, { schema: record('Price', type) })
+  await ours.register(':.staging:order', order('long'))
+  assert.match(String(await copy()), /the id 3 stands for another schema here/)
+})
+
 test('soft deletions and inherited levels follow, and a killed import is ended', async () => {
   await using registries = await startRegistries()
   const { theirs, ours, copy } = registries

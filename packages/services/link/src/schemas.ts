@@ -185,12 +185,15 @@ export class SchemaCopier {
 
   /** Two registries can print one schema differently, so ours looks up that of the source. */
   async #isSameSchema(theirs: RegisteredSchema, ours: RegisteredSchema): Promise<boolean> {
-    if (theirs.schema === ours.schema) return true
+    const hasSameReferences = isDeepStrictEqual(theirs.references ?? [], ours.references ?? [])
+    if (theirs.schema === ours.schema && hasSameReferences) return true
     const { subject, schema, schemaType, references } = theirs
     const lookUp = () =>
       unlessMissing(this.#target.lookUp(subject, { schema, schemaType, references }, WITH_DELETED))
     const isAlias = (await readAlias(this.#target, subject)) !== null
-    return (await (isAlias ? this.#withoutAlias(subject, lookUp) : lookUp()))?.id === ours.id
+    const found = await (isAlias ? this.#withoutAlias(subject, lookUp) : lookUp())
+    // The lookup also searches other contexts, which have their own ids.
+    return found?.id === ours.id && found.subject === ours.subject
   }
 
   async #import(theirs: RegisteredSchema): Promise<{ readonly id: number }> {

@@ -165,3 +165,21 @@ test('a restore is called unfinished only if the cluster has a part of it', asyn
   await assert.rejects(runLine(restore), /The restore is unfinished/)
   fault.remove()
 })
+
+test('a snapshot has the schemas that readers find in another context', async () => {
+  await using linked = await startKafka({ registry: true, topics: ['orders'] })
+  const registry = new SchemaRegistryClient({ url: linked.registryUrl })
+  for (const name of ['Other', 'Unrelated']) await registry.register(name, { schema: record(name) })
+  await registry.register(':.far:money', { schema: record('Money') })
+  const schema = record('Order', [{ name: 'total', type: 'Money' }])
+  const references = [{ name: 'Money', subject: 'money', version: 1 }]
+  const { id } = await registry.register(':.far:orders-value', { schema, references })
+  await linked.produce('orders', { value: encodeSchemaId(id) })
+  const file = join(folder, 'linked.json')
+  await runLine(
+    `topics snapshot orders -b ${linked.bootstrapServers} -r ${linked.registryUrl} -o ${file}`,
+  )
+  await using kafka = await startKafka({ snapshot: file })
+  const copy = new SchemaRegistryClient({ url: kafka.registryUrl })
+  assert.equal((await copy.schemaById(id, 'orders-value')).schema, schema)
+})

@@ -7,6 +7,7 @@ import type { Snapshot } from './snapshot-file.ts'
 
 /** Keys or values with more different ids than this are binary data that only begins like an id. */
 const MAX_IDS = 1000
+const PARTS = ['key', 'value'] as const
 
 function readFramings({ records }: Snapshot, part: 'key' | 'value') {
   return records.flatMap((record) => {
@@ -18,13 +19,14 @@ function readFramings({ records }: Snapshot, part: 'key' | 'value') {
   })
 }
 
+function readIds(snapshot: Snapshot, part: 'key' | 'value'): SchemaId[] {
+  const found = new Set(readFramings(snapshot, part).flatMap(({ id }) => id ?? []))
+  return found.size > MAX_IDS ? [] : [...found]
+}
+
 /** The ids and guids in the records, in Confluent's wire format. */
 export function collectSchemaIds(snapshot: Snapshot): SchemaId[] {
-  const ids = (['key', 'value'] as const).flatMap((part) => {
-    const found = new Set(readFramings(snapshot, part).flatMap(({ id }) => id ?? []))
-    return found.size > MAX_IDS ? [] : [...found]
-  })
-  return [...new Set(ids)]
+  return [...new Set(PARTS.flatMap((part) => readIds(snapshot, part)))]
 }
 
 /** Describes the first value whose schema is in another kind of registry. */
@@ -50,7 +52,9 @@ export async function fetchSchemas(
       version,
       { deleted: true },
     )
-    for (const reference of references ?? []) await add(reference)
+    const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
+    for (const { subject: name, version: number } of references ?? [])
+      await add({ subject: name.startsWith(':.') ? name : context + name, version: number })
     const isLive = (await unlessMissing(registry.versions(subject)))?.includes(version) === true
     schemas.push({
       subject,
@@ -70,25 +74,34 @@ export async function fetchSchemas(
       [])
       await add({ subject, version })
   }
-  const unknown: SchemaId[] = []
-  for (const id of collectSchemaIds(snapshot)) {
-    if (schemas.some((schema) => schema.id === id || schema.guid === id)) continue
-    const versions = await versionsWith(registry, id)
-    if (versions.length === 0) unknown.push(id)
-    for (const version of versions) await add(version)
+  const unknown = new Set<SchemaId>()
+  for (const part of PARTS) {
+    const subject = `${snapshot.topic}-${part}`
+    for (const id of readIds(snapshot, part)) {
+      const ofSubject = schemas.filter((schema) => schema.subject === subject)
+      if (ofSubject.some((schema) => schema.id === id || schema.guid === id)) continue
+      // Readers that name the subject can find the id in another context, and the others do not.
+      const versions = [
+        ...(await versionsWith(registry, id)),
+        ...(typeof id === 'number' ? await versionsWith(registry, id, subject) : []),
+      ]
+      if (versions.length === 0) unknown.add(id)
+      for (const version of versions) await add(version)
+    }
   }
-  return { schemas, unknown }
+  return { schemas, unknown: [...unknown] }
 }
 
 async function versionsWith(
   registry: SchemaRegistryClient,
   id: SchemaId,
+  subject?: string,
 ): Promise<SubjectVersion[]> {
   if (typeof id === 'number') {
     return (
       (await unlessMissing(
         registry.request<SubjectVersion[]>('GET', `/schemas/ids/${id}/versions`, {
-          query: { deleted: true },
+          query: { deleted: true, subject },
         }),
       )) ?? []
     )

@@ -80,7 +80,9 @@ export function schemaDeserializer<T = unknown>(
       const mayHide = reader?.type === 'AVRO' && !holdsAll(reader, written.parsed)
       const hasOrigin =
         mayHide && unknownFields === 'keep' && !(await isOwnState(registry, topic, writtenId))
-      const origin = hasOrigin ? new Origin(registry, writtenId, written) : undefined
+      const origin = hasOrigin
+        ? new Origin(registry, writtenId, written, options.context)
+        : undefined
       const decoder = compileFor(written.parsed, reader, isKey, origin)
       return rules?.before(decoder) ?? decoder
     })
@@ -124,7 +126,8 @@ export function schemaDeserializer<T = unknown>(
   }
   const adopt: SchemaDeserializer<T>['adopt'] = (value, { topic, isKey }) => {
     const origin = own && findOrigin(own, value)
-    if (origin instanceof Origin && recordRules(origin.writer, 'READ', options).length === 0)
+    if (!(origin instanceof Origin) || !origin.isValidIn({ topic, isKey }, options.context)) return
+    if (recordRules(origin.writer, 'READ', options).length === 0)
       caches(topic, isKey).add(origin.id, () =>
         compileFor(origin.writer.parsed, own, isKey, origin),
       )

@@ -3,7 +3,8 @@
 import { formatSchema, hasSameLayout, holdsAll, InvalidSchemaError } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
 import type { SchemaId } from '@samsa/protocol'
-import type { SerializerOptions } from './options.ts'
+import { inContext } from './options.ts'
+import type { Destination, SerializerOptions } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { SchemaIdentity, SchemaInfo } from './registry-entities.ts'
 import { isMissing, RegistryError, unlessMissing } from './registry-errors.ts'
@@ -17,12 +18,32 @@ export class Origin {
   readonly writer: StoredWriter
   /** The id is only valid there. */
   readonly registryUrls: string
+  /** The context of the id, as a prefix of subjects. */
+  readonly #context: string
   readonly #isHeldBy = new WeakMap<Schema, boolean>()
 
-  constructor(registry: SchemaRegistryClient, id: SchemaId, writer: StoredWriter) {
+  /** `context` is the reader's option. */
+  constructor(
+    registry: SchemaRegistryClient,
+    id: SchemaId,
+    writer: StoredWriter,
+    context?: string,
+  ) {
     this.id = writer.id ?? id
     this.writer = writer
     this.registryUrls = registry.urls.join()
+    // Only a reader of the default context gets the ids of others.
+    const isDefault = context === undefined && !this.registryUrls.includes('/contexts/')
+    const found = isDefault ? /^:(\.[^:]*):/.exec(writer.subject ?? '')?.[1] : context
+    this.#context = inContext(found ?? '.', '')
+  }
+
+  /** Whether the id names this schema in a topic, for a serde with this `context` option. */
+  isValidIn({ topic, isKey }: Destination, context?: string): boolean {
+    if (typeof this.id === 'string' || this.#context === inContext(context ?? '.', '')) return true
+    // A table's changelog can be its source topic, whose subject leads to the id again.
+    const subject = `${this.#context}${topic}-${isKey ? 'key' : 'value'}`
+    return context === undefined && this.writer.subject === subject
   }
 
   /** Whether a schema has a place for all that this one has. */

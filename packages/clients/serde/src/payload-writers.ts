@@ -100,11 +100,14 @@ export class PayloadWriters {
   #cacheFor({ topic, isKey, isInternal }: Destination, origin: Origin): { get(): Loading } {
     if (isInternal !== true || origin.registryUrls !== this.#registry.urls.join())
       return new Cached(this.#registry.clock, () => this.#load({ topic, isKey }, origin))
-    if (recordRules(origin.writer, 'READ', this.#options).length > 0)
-      throw new InvalidSchemaError(
-        `The value was read with schema ${origin.id}, which has rules, and has content that the program's schema lacks. ` +
+    const failure = (obstacle: string): InvalidSchemaError =>
+      new InvalidSchemaError(
+        `The value was read with schema ${origin.id}, which ${obstacle}, and has content that the program's schema lacks. ` +
           `${topic} cannot hold it: add the content to the program's schema, or set unknownFields to 'drop'`,
       )
+    if (recordRules(origin.writer, 'READ', this.#options).length > 0) throw failure('has rules')
+    if (!origin.isValidIn({ topic, isKey }, this.#options.context))
+      throw failure('is in another context')
     const writer = this.#createWriter(origin.writer.parsed, origin.id, isKey)
     return { get: () => writer }
   }

@@ -11,6 +11,7 @@ import {
   rejectReadRules,
   schemaDeserializer,
   SchemaRegistryClient,
+  schemaSerde,
   schemaSerializer,
 } from '../src/index.ts'
 import type { SchemaDefinition, SerializerOptions } from '../src/index.ts'
@@ -195,4 +196,29 @@ test('the latest version of another context does not stand in for a soft-deleted
   await register('t-value', NET_FIRST)
   await registry.deleteSubject('t-value')
   await assert.rejects(send(), { errorCode: 40401 })
+})
+
+const STORE = { topic: 'app-store-changelog', isKey: false, headers: [], isInternal: true }
+const NET_ONLY = avro(record('Price', { net: 'int' }))
+
+test("a store does not take the id of a value's schema from another context", async (t) => {
+  const { registry, register, write, read } = await start(t)
+  await register('unrelated', TAX_FIRST)
+  const bytes = await write(avro(NET_FIRST), PRICE, { context: '.far' })
+  /** Each serde is new, as after a restart. */
+  async function restore(value: unknown, context?: string, client = registry) {
+    const stored = schemaSerde(client, NET_ONLY, { context }).serialize(value, STORE)
+    return await schemaDeserializer(client, undefined, { context }).read(stored, STORE)
+  }
+  for (const context of [undefined, '.far']) {
+    const value = await read(bytes, NET_ONLY, { context })
+    await assert.rejects(restore(value), /which is in another context/)
+    assert.deepEqual(await restore(value, 'far'), PRICE)
+  }
+  const ofSource = { ...STORE, topic: 't' }
+  const row = schemaSerde(registry, NET_ONLY).serialize(await read(bytes, NET_ONLY), ofSource)
+  assert.deepEqual(await read(row), PRICE)
+  const far = new SchemaRegistryClient({ url: `${registry.urls[0]}/contexts/.far` })
+  const value = await schemaDeserializer(far, NET_ONLY).read(bytes, ofSource)
+  assert.deepEqual(await restore(value, undefined, far), PRICE)
 })

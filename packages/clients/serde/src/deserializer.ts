@@ -79,7 +79,9 @@ export function schemaDeserializer<T = unknown>(
       const writtenId = written.id ?? id
       const mayHide = reader?.type === 'AVRO' && !holdsAll(reader, written.parsed)
       const hasOrigin =
-        mayHide && unknownFields === 'keep' && !(await isOwnState(registry, topic, writtenId))
+        mayHide &&
+        unknownFields === 'keep' &&
+        !(await isOwnState(registry, topic, writtenId, options.context))
       const origin = hasOrigin
         ? new Origin(registry, writtenId, written, options.context)
         : undefined

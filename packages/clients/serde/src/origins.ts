@@ -102,10 +102,13 @@ export async function isOwnState(
   registry: SchemaRegistryClient,
   topic: string,
   id: SchemaId,
+  context: string | undefined,
 ): Promise<boolean> {
   if (typeof id !== 'number' || !/-(changelog|repartition)$/.test(topic)) return false
   const subjects = await unlessMissing(
-    registry.request<string[]>('GET', `/schemas/ids/${id}/subjects`),
+    registry.request<string[]>('GET', `/schemas/ids/${id}/subjects`, {
+      query: { subject: context && inContext(context, '') },
+    }),
   )
   return subjects?.some((subject) => subject.includes(topic)) === true
 }

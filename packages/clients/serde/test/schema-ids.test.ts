@@ -222,3 +222,13 @@ test("a store does not take the id of a value's schema from another context", as
   const value = await schemaDeserializer(far, NET_ONLY).read(bytes, ofSource)
   assert.deepEqual(await restore(value, undefined, far), PRICE)
 })
+
+test('an application in a context drops the fields that it has removed from its state', async (t) => {
+  const { registry } = await start(t)
+  const options = { context: '.app' }
+  const bytes = await schemaSerializer(registry, avro(NET_FIRST), options)(PRICE, STORE)
+  const value = await schemaDeserializer(registry, NET_ONLY, options).read(bytes, STORE)
+  const again = await schemaSerializer(registry, NET_ONLY, options)(value, STORE)
+  const stored = await schemaDeserializer(registry, undefined, options).read(again, STORE)
+  assert.deepEqual(stored, { net: PRICE.net })
+})

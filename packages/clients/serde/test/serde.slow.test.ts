@@ -9,6 +9,7 @@ import { format } from 'node:util'
 import { RecordDeserializationError } from '@samsa/client'
 import { createNodeWorld, nodeWeb } from '@samsa/node-runtime'
 import type { WebRequest } from '@samsa/ports'
+import { encodeSchemaId } from '@samsa/protocol'
 import { startKafka } from '@samsa/testing'
 import { z } from 'zod'
 import {
@@ -451,6 +452,25 @@ test('the broker validates compressed payloads, keys and record names, and names
     large.send({ ...valid, value: '{}'.padEnd(2 ** 23 + 1) }),
     /validates at most 8388608 bytes/,
   )
+})
+
+test('the broker resolves a nested reference in the context of the subject that has it', async () => {
+  await configure('value.shared', 'payload')
+  const schemaType = 'JSON'
+  const refer = (subject: string, used: string) =>
+    registry.register(subject, {
+      schemaType,
+      schema: JSON.stringify({ $ref: `${used.replace(':.lib:', '')}.json` }),
+      references: [{ name: `${used.replace(':.lib:', '')}.json`, subject: used, version: 1 }],
+    })
+  await registry.register('leaf', { schemaType, schema: '{"type":"string"}' })
+  await registry.register(':.lib:leaf', { schemaType, schema: '{"type":"integer"}' })
+  await refer(':.lib:part', 'leaf')
+  const prefix = encodeSchemaId((await refer('shared-value', ':.lib:part')).id)
+  const send = (json: string) =>
+    producer.send({ topic: 'shared', value: Buffer.concat([prefix, Buffer.from(json)]) })
+  await assert.rejects(send('"text"'), /must be integer/)
+  await send('1')
 })
 
 test('without the registry the broker accepts cached schemas, and lets producers retry the others', async () => {

@@ -104,17 +104,21 @@ async function idOfGuid(get: Get, guid: string): Promise<number | undefined> {
 async function fetchTexts(get: Get, rootPath: string): Promise<SchemaText[]> {
   const texts: SchemaText[] = []
   const indexes = new Map<string, number>()
-  async function add(path: string, depth: number): Promise<number> {
+  /** A reference is in the context of the subject that has it. */
+  async function add(path: string, context: string, depth: number): Promise<number> {
     const stored = depth > MAX_REFERENCE_DEPTH ? undefined : await get<StoredSchema>(path)
     if (stored === undefined) throw new Error(`${path} cannot be resolved`)
     const references = []
     for (const { name, subject, version } of stored.references ?? []) {
-      const target = `/subjects/${encodeURIComponent(subject)}/versions/${version}?deleted=true`
-      references.push({ name, index: indexes.get(target) ?? (await add(target, depth + 1)) })
+      const own = /^:\.[^:]*:/.exec(subject)?.[0]
+      const qualified = own === undefined ? context + subject : subject
+      const target = `/subjects/${encodeURIComponent(qualified)}/versions/${version}?deleted=true`
+      const index = indexes.get(target) ?? (await add(target, own ?? context, depth + 1))
+      references.push({ name, index })
     }
     indexes.set(path, texts.length)
     return texts.push({ type: stored.schemaType ?? 'AVRO', text: stored.schema, references }) - 1
   }
-  await add(rootPath, 0)
+  await add(rootPath, '', 0)
   return texts
 }

@@ -327,6 +327,17 @@ describe('the SQL server', { concurrency: true }, () => {
     assert.doesNotMatch(JSON.stringify(diagnostics), /secret/)
   })
 
+  test('PRINT decodes a record whose subject is in another context', async () => {
+    const settings = { 'service.id': 'far', 'schema.registry.url': kafka.registryUrl }
+    await using sql = await startServer(kafka, settings)
+    const registry = new SchemaRegistryClient({ url: kafka.registryUrl })
+    const { id } = await registry.register(':.far:far-value', { schemaType: 'JSON', schema: '{}' })
+    await kafka.createTopic('far')
+    await kafka.produce('far', { value: Buffer.from([0, 0, 0, 0, id, ...Buffer.from('[1]')]) })
+    const printed = await sql.send('/query', { ksql: "PRINT 'far' FROM BEGINNING LIMIT 1;" })
+    assert.match(printed.text, /Value format: JSON_SR[^]*value: \[1\]/)
+  })
+
   test('a mask holds for every name by which a column finds its field', async () => {
     const masks = { 'mask.a.topics': 'names', 'mask.a.fields': 'card_pin,straße' }
     const settings = { 'service.id': 'names', 'schema.registry.url': kafka.registryUrl, ...masks }

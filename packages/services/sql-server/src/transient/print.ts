@@ -4,7 +4,7 @@ import { rejectWith } from '@samsa/http'
 import { maskData } from '@samsa/masks'
 import type { TopicMasks } from '@samsa/masks'
 import { readFraming } from '@samsa/protocol'
-import type { BoundedRecord, SchemaId } from '@samsa/protocol'
+import type { BoundedRecord } from '@samsa/protocol'
 import { compileDisplayDecoder } from '@samsa/schema'
 import { schemaDeserializer, WITHOUT_KEYS } from '@samsa/serde'
 import type { SchemaDeserializer } from '@samsa/serde'
@@ -98,8 +98,8 @@ class Printer {
   readonly #registry: Clients['registry']
   readonly #schemas: SchemaDeserializer<unknown> | undefined
   readonly #formats = { key: '', value: '' }
-  /** The format of each schema id that was seen. Undefined if the registry has not given it. */
-  readonly #formatOfId = new Map<SchemaId, string | undefined>()
+  /** The format of each part and schema id. Undefined if the registry has not given it. */
+  readonly #formatOfId = new Map<string, string | undefined>()
 
   constructor(session: Session) {
     this.#masks = masksFor(session)
@@ -144,13 +144,18 @@ class Printer {
         : { ...rawBytes(bytes), format: `unknown. ${framing.message}` }
     if (this.#schemas === undefined) return undefined
     const { id } = framing
-    if (!this.#formatOfId.has(id) && this.#formatOfId.size < 1000) {
+    const key = `${part} ${id}`
+    if (!this.#formatOfId.has(key) && this.#formatOfId.size < 1000) {
+      const registry = this.#registry
+      // As for the deserializer, the subject can lead to another context.
       const request =
-        typeof id === 'string' ? this.#registry?.schemaByGuid(id) : this.#registry?.schemaById(id)
+        typeof id === 'string'
+          ? registry?.schemaByGuid(id)
+          : registry?.schemaById(id, `${topic}-${part}`).catch(() => registry.schemaById(id))
       const schema = await request?.catch(() => undefined)
-      this.#formatOfId.set(id, schema && (FORMAT_OF_SCHEMA[schema.schemaType ?? ''] ?? 'AVRO'))
+      this.#formatOfId.set(key, schema && (FORMAT_OF_SCHEMA[schema.schemaType ?? ''] ?? 'AVRO'))
     }
-    const format = this.#formatOfId.get(id)
+    const format = this.#formatOfId.get(key)
     if (format === undefined) return undefined
     const context = { topic, isKey: part === 'key', headers: record.headers }
     try {

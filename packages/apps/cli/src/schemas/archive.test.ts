@@ -77,3 +77,15 @@ test('an import can be repeated after it has made a context read-only', async ()
   await move()
   assert.equal(await target.mode(':.frozen:s'), 'READONLY')
 })
+
+test('an import stops if an alias in the target has the text with other references', async () => {
+  const schema = '{"type":"array","items":"Part"}'
+  for (const [index, registry] of [source, target].entries()) {
+    for (const subject of ['part-0', 'part-1'])
+      await registry.register(`:.parts:${subject}`, named('Part'))
+    const references = [{ name: 'Part', subject: `part-${index}`, version: 1 }]
+    await registry.register(':.parts:list', { schema, references })
+  }
+  await target.request('PUT', '/config/:.parts:list', { body: { alias: 'part-0' } })
+  await assert.rejects(move(), /version 1 of :.parts:list: the subject is an alias/)
+})

@@ -175,8 +175,9 @@ async function withoutAliases(
   return others
 }
 
-function identityOf({ version, id, schema }: RegisteredSchema): string {
-  return `${version} ${id} ${schema}`
+function identityOf({ version, id, schema, references }: RegisteredSchema): string {
+  const used = (references ?? []).map((reference) => [reference.subject, reference.version])
+  return JSON.stringify([version, id, schema, used])
 }
 
 function referencesFirst(schemas: readonly RegisteredSchema[]): RegisteredSchema[] {

@@ -1,4 +1,5 @@
 import type { DeserializerContext } from '@samsa/client'
+import { inContext } from '@samsa/protocol'
 import type { ValueOptions } from '@samsa/schema'
 import { nearestName, ownValue } from '@samsa/stdx'
 import { checkRuleOptions } from './rules/rule-options.ts'
@@ -150,11 +151,4 @@ export function resolveSubject(
       `The subject name strategy '${strategy}' needs a schema with a name or a title`,
     )
   return inContext(context, strategy === 'record' ? recordName : `${topic}-${recordName}`)
-}
-
-/** Qualifies a subject that has no context yet. */
-export function inContext(context: string | undefined, subject: string): string {
-  return context === undefined || subject.startsWith(':.')
-    ? subject
-    : `:.${context.replace(/^\./, '')}:${subject}`
 }

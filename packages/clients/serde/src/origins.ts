@@ -2,8 +2,8 @@
 // is written with the schema that it came with, its origin.
 import { formatSchema, hasSameLayout, holdsAll, InvalidSchemaError } from '@samsa/schema'
 import type { Schema } from '@samsa/schema'
+import { contextOf, inContext } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
-import { inContext } from './options.ts'
 import type { Destination, SerializerOptions } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { SchemaIdentity, SchemaInfo } from './registry-entities.ts'
@@ -34,7 +34,7 @@ export class Origin {
     this.registryUrls = registry.urls.join()
     // Only a reader of the default context gets the ids of others.
     const isDefault = context === undefined && !this.registryUrls.includes('/contexts/')
-    const found = isDefault ? /^:(\.[^:]*):/.exec(writer.subject ?? '')?.[1] : context
+    const found = isDefault ? contextOf(writer.subject) : context
     this.#context = inContext(found ?? '.', '')
   }
 

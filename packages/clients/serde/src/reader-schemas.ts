@@ -1,8 +1,9 @@
 // Determines the schemas and the rules with which a deserializer reads the records of an id.
+import { inContext } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import type { Schema } from '@samsa/schema'
 import { Cached } from './cached.ts'
-import { inContext, resolveSubject } from './options.ts'
+import { resolveSubject } from './options.ts'
 import type { DeserializerOptions } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { RegisteredSchema } from './registry-entities.ts'

@@ -1,6 +1,6 @@
+import { contextOf, inContext } from '@samsa/protocol'
 import { InvalidSchemaError, parseSchema } from '@samsa/schema'
 import type { ResolvedReference, Schema } from '@samsa/schema'
-import { inContext } from './options.ts'
 import type { SchemaRegistryClient } from './registry-client.ts'
 import type { RegisteredSchema, SchemaInfo, SchemaReference } from './registry-entities.ts'
 
@@ -22,7 +22,7 @@ export async function parseStored(
   const parsed = new Map<string, Schema | undefined>()
 
   async function parse(stored: StoredSchema): Promise<Schema> {
-    const context = /^:(\.[^:]*):/.exec(stored.subject ?? '')?.[1]
+    const context = contextOf(stored.subject)
     const references: ResolvedReference[] = []
     for (const reference of stored.references ?? []) {
       const schema = await load(inContext(context, reference.subject), reference.version)

@@ -2,6 +2,7 @@
 // clients can still have them, and would be decoded with the wrong schema if they were used again.
 import { Producer } from '@samsa/client'
 import type { Cluster } from '@samsa/client'
+import { contextOf } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
 import { isPlainObject, unlessThrown } from '@samsa/stdx'
 import { readCommitted } from '../partition-requests.ts'
@@ -44,7 +45,7 @@ function highestIds(records: Iterable<Record>): Map<string, number> {
     const { subject, id, maxId } = parseValue(record)
     const used = id ?? maxId
     if (typeof used !== 'number') continue
-    const ofSubject = /^:(\.[^:]*):/.exec(String(subject))?.[1] ?? '.'
+    const ofSubject = contextOf(String(subject)) ?? '.'
     const context = id === undefined ? String(parseKey(record).context) : ofSubject
     highest.set(context, Math.max(used, highest.get(context) ?? 0))
   }

@@ -1,4 +1,4 @@
-import { readFraming } from '@samsa/protocol'
+import { contextOf, inContext, readFraming } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { unlessMissing } from '@samsa/serde'
 import type { RegisteredSchema, SchemaRegistryClient, SubjectVersion } from '@samsa/serde'
@@ -52,9 +52,8 @@ export async function fetchSchemas(
       version,
       { deleted: true },
     )
-    const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? ''
     for (const { subject: name, version: number } of references ?? [])
-      await add({ subject: name.startsWith(':.') ? name : context + name, version: number })
+      await add({ subject: inContext(contextOf(subject), name), version: number })
     const isLive = (await unlessMissing(registry.versions(subject)))?.includes(version) === true
     schemas.push({
       subject,

@@ -2,6 +2,7 @@
 import type { BrokerConfig } from '@samsa/config'
 import { staggeredRace } from '@samsa/ports'
 import type { CertificateStore, World } from '@samsa/ports'
+import { contextOf, inContext } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import type { RegistrySchema, SchemaText } from './batch-check.ts'
 
@@ -105,20 +106,19 @@ async function fetchTexts(get: Get, rootPath: string): Promise<SchemaText[]> {
   const texts: SchemaText[] = []
   const indexes = new Map<string, number>()
   /** A reference is in the context of the subject that has it. */
-  async function add(path: string, context: string, depth: number): Promise<number> {
+  async function add(path: string, context: string | undefined, depth: number): Promise<number> {
     const stored = depth > MAX_REFERENCE_DEPTH ? undefined : await get<StoredSchema>(path)
     if (stored === undefined) throw new Error(`${path} cannot be resolved`)
     const references = []
     for (const { name, subject, version } of stored.references ?? []) {
-      const own = /^:\.[^:]*:/.exec(subject)?.[0]
-      const qualified = own === undefined ? context + subject : subject
+      const qualified = inContext(context, subject)
       const target = `/subjects/${encodeURIComponent(qualified)}/versions/${version}?deleted=true`
-      const index = indexes.get(target) ?? (await add(target, own ?? context, depth + 1))
+      const index = indexes.get(target) ?? (await add(target, contextOf(qualified), depth + 1))
       references.push({ name, index })
     }
     indexes.set(path, texts.length)
     return texts.push({ type: stored.schemaType ?? 'AVRO', text: stored.schema, references }) - 1
   }
-  await add(rootPath, '', 0)
+  await add(rootPath, undefined, 0)
   return texts
 }

@@ -1,5 +1,5 @@
 import { rejectWith } from '@samsa/http'
-import { readFraming } from '@samsa/protocol'
+import { contextOf, inContext, readFraming } from '@samsa/protocol'
 import type { SchemaId } from '@samsa/protocol'
 import { compileDecoder, indexedMessageName, keepBranches } from '@samsa/schema'
 import type { Decoder } from '@samsa/schema'
@@ -100,8 +100,7 @@ export async function encodeWithSchema(
   const subject = `${topic}-${part}`
   const found = await fetchById(registry, schemaId, subject)
   // The references are in the context of the id.
-  const context = /^:\.[^:]*:/.exec(found.subject ?? '')?.[0] ?? ''
-  const stored = { ...found, id: schemaId, subject: context + subject }
+  const stored = { ...found, id: schemaId, subject: inContext(contextOf(found.subject), subject) }
   const options = { message: messageName, ignoreRules, rules: WITHOUT_KEYS }
   const write = await jsonWriter(registry, stored, options)
   const json = parseJsonDigits(text)

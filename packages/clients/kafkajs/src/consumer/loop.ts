@@ -11,12 +11,8 @@ import { KafkaJsBatch, BatchOffsets, toMessage } from './batch.ts'
 import { CommitCalls } from './commit-calls.ts'
 import { consumerEvents } from './types.ts'
 import type { RunSettings } from './settings.ts'
-import {
-  KafkaJSError,
-  KafkaJSNonRetriableError,
-  KafkaJSNumberOfRetriesExceeded,
-  KafkaJSProtocolError,
-} from '../errors/errors.ts'
+import { KafkaJSError, KafkaJSNumberOfRetriesExceeded } from '../errors/errors.ts'
+import { finalError } from './final-errors.ts'
 import type { Instrumentation } from '../instrumentation.ts'
 import type { Logger } from '../logger.ts'
 import { needsRejoin, translateMembership } from './rejoin-errors.ts'
@@ -41,13 +37,6 @@ export interface LoopOptions {
 
 const LEAST_IDLE_MS = 50
 const NO_NODE = '-1'
-/** Errors that a retry of the handler cannot fix. */
-const UNRECOVERABLE: readonly string[] = [
-  'RangeError',
-  'ReferenceError',
-  'SyntaxError',
-  'TypeError',
-]
 const EARLIEST = -2
 const LATEST = -1
 
@@ -403,7 +392,11 @@ export class ConsumerLoop {
     native.pause([place])
     const work = this.#handle(records)
       .catch((error: unknown) => {
-        this.#failure ??= translateKnown(error)
+        const failure = translateKnown(error)
+        this.#failure ??= failure
+        // The loop may be waiting for a batch, and would only see the failure after the next one.
+        const final = finalError(failure, this.#hasJoined)
+        if (final !== undefined) this.crash(final)
       })
       .finally(() => {
         this.#busy.delete(partitionName(place))
@@ -615,16 +608,8 @@ export class ConsumerLoop {
 
   async #retry(error: Error): Promise<void> {
     this.#failure = undefined
-    if (error.name === 'KafkaJSNotImplemented') throw error
-    // Programs read the `type` of a broker's rejection. kafkajs reports that of the first join
-    // itself, and a later one as the cause.
-    if (error instanceof KafkaJSProtocolError && !error.retriable) {
-      throw this.#hasJoined ? new KafkaJSNonRetriableError(error, { cause: error }) : error
-    }
-    const isMarkedFinal = 'retriable' in error && error.retriable === false
-    if (UNRECOVERABLE.includes(error.name) || isMarkedFinal) {
-      throw new KafkaJSNonRetriableError(error, { cause: error.cause ?? error })
-    }
+    const final = finalError(error, this.#hasJoined)
+    if (final !== undefined) throw final
     const waitMs = this.#retryTimes.next()
     if (waitMs === undefined) {
       throw new KafkaJSNumberOfRetriesExceeded(error, {

@@ -1,0 +1,44 @@
+// The programs run on kafkajs 2.2.4 and on this package, with the same assertions.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
+import original from 'kafkajs'
+import { Kafka } from '../src/index.ts'
+
+const topic = 'orders'
+
+for (const [library, Client] of Object.entries({
+  kafkajs: original.Kafka as unknown as typeof Kafka,
+  samsa: Kafka,
+})) {
+  const subscribed = async (address: string) => {
+    const kafka = new Client({ brokers: [address], logLevel: 0 })
+    const consumer = kafka.consumer({ groupId: 'g', maxWaitTimeInMs: 20 })
+    await consumer.subscribe({ topic, fromBeginning: true })
+    return Object.assign(consumer, { [Symbol.asyncDispose]: () => consumer.disconnect() })
+  }
+
+  for (const pauses of [false, true]) {
+    test(`${library}: a final error of a concurrent handler${pauses ? ' that pauses' : ''} is not retried`, async () => {
+      await using broker = await startKafka({ topics: [topic] })
+      await broker.produce(topic, ['a'])
+      await using consumer = await subscribed(broker.bootstrapServers)
+      const restarts: boolean[] = []
+      consumer.on(consumer.events.CRASH, ({ payload }) => restarts.push(payload.restart))
+      let calls = 0
+      await consumer.run({
+        partitionsConsumedConcurrently: 2,
+        eachMessage: async ({ pause }) => {
+          calls++
+          if (pauses) pause()
+          await sleep(10)
+          throw new TypeError('a bug')
+        },
+      })
+      await until(() => restarts.length > 0, 'the crash')
+      assert.deepEqual({ calls, restarts }, { calls: 1, restarts: [false] })
+    })
+  }
+}

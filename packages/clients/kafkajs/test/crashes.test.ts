@@ -1,4 +1,3 @@
-// The programs run on kafkajs 2.2.4 and on this package, with the same assertions.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -9,22 +8,22 @@ import { Kafka } from '../src/index.ts'
 
 const topic = 'orders'
 
+async function subscribed(address: string, Client = Kafka) {
+  const kafka = new Client({ brokers: [address], logLevel: 0 })
+  const consumer = kafka.consumer({ groupId: 'g', maxWaitTimeInMs: 20 })
+  await consumer.subscribe({ topic, fromBeginning: true })
+  return Object.assign(consumer, { [Symbol.asyncDispose]: () => consumer.disconnect() })
+}
+
 for (const [library, Client] of Object.entries({
   kafkajs: original.Kafka as unknown as typeof Kafka,
   samsa: Kafka,
 })) {
-  const subscribed = async (address: string) => {
-    const kafka = new Client({ brokers: [address], logLevel: 0 })
-    const consumer = kafka.consumer({ groupId: 'g', maxWaitTimeInMs: 20 })
-    await consumer.subscribe({ topic, fromBeginning: true })
-    return Object.assign(consumer, { [Symbol.asyncDispose]: () => consumer.disconnect() })
-  }
-
   for (const pauses of [false, true]) {
     test(`${library}: a final error of a concurrent handler${pauses ? ' that pauses' : ''} is not retried`, async () => {
       await using broker = await startKafka({ topics: [topic] })
       await broker.produce(topic, ['a'])
-      await using consumer = await subscribed(broker.bootstrapServers)
+      await using consumer = await subscribed(broker.bootstrapServers, Client)
       const restarts: boolean[] = []
       consumer.on(consumer.events.CRASH, ({ payload }) => restarts.push(payload.restart))
       let calls = 0
@@ -42,3 +41,19 @@ for (const [library, Client] of Object.entries({
     })
   }
 }
+
+// kafkajs accepts this call too, but then often fails on a connection that it has just closed.
+test('a listener of CRASH may run a consumer that does not restart', async () => {
+  await using broker = await startKafka({ topics: [topic] })
+  await broker.produce(topic, ['a', 'b'])
+  await using consumer = await subscribed(broker.bootstrapServers)
+  const seen: string[] = []
+  consumer.on(consumer.events.CRASH, () => {
+    void consumer.run({
+      eachMessage: async ({ message }) => void seen.push(String(message.value)),
+    })
+  })
+  await consumer.run({ eachMessage: () => Promise.reject(new TypeError('a bug')) })
+  await until(() => seen.length >= 2, 'the second run has both messages')
+  assert.deepEqual(seen, ['a', 'b'])
+})

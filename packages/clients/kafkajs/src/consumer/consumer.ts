@@ -513,11 +513,10 @@ class KafkaJsConsumer implements Consumer {
             })
             return true
           })))
+    // A listener may call `subscribe` and `run`.
+    if (!restart) this.#isStarted = false
     this.#instrumentation.emit(consumerEvents.CRASH, { error, groupId, restart })
-    if (!restart || !this.#isStarted) {
-      this.#isStarted = false
-      return
-    }
+    if (!restart || !this.#isStarted) return
     const retryTime =
       'retryTime' in error && typeof error.retryTime === 'number'
         ? error.retryTime

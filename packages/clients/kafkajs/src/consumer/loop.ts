@@ -9,6 +9,7 @@ import type { Timer } from '@samsa/ports'
 import { partitionName } from '@samsa/stdx'
 import { KafkaJsBatch, BatchOffsets, toMessage } from './batch.ts'
 import { CommitCalls } from './commit-calls.ts'
+import { Seeks } from './seeks.ts'
 import { consumerEvents } from './types.ts'
 import type { RunSettings } from './settings.ts'
 import { KafkaJSError, KafkaJSNumberOfRetriesExceeded } from '../errors/errors.ts'
@@ -37,8 +38,6 @@ export interface LoopOptions {
 
 const LEAST_IDLE_MS = 50
 const NO_NODE = '-1'
-const EARLIEST = -2
-const LATEST = -1
 
 /**
  * One run of a consumer, from joining the group until it stops or crashes: reads records, calls the
@@ -51,14 +50,7 @@ export class ConsumerLoop {
   readonly #end = new AbortController()
   /** The partitions with a running handler. */
   readonly #busy = new Map<string, Promise<void>>()
-  /**
-   * The number of seeks per partition. A running handler uses it to detect that its batch is stale.
-   */
-  readonly #seeks = new Map<string, { count: number }>()
-  readonly #pendingSeeks = new Map<
-    string,
-    { readonly place: TopicPartition; readonly offset: number }
-  >()
+  readonly #seeks: Seeks
   #failure: Error | undefined
   #crash: Error | undefined
   #retryTimes: RetryTimes
@@ -76,6 +68,7 @@ export class ConsumerLoop {
   constructor(options: LoopOptions) {
     this.#options = options
     this.#commits = new CommitCalls(options.native, this.#end.signal)
+    this.#seeks = new Seeks(options.native)
     this.offsets = new ResolvedOffsets(
       options.config.autoCommitInterval,
       options.config.autoCommitThreshold,
@@ -181,12 +174,8 @@ export class ConsumerLoop {
   }
 
   seek(place: TopicPartition, offset: number): void {
-    const key = partitionName(place)
-    this.#ensureSeekCounter(key).count++
-    this.#starts.delete(key)
-    this.#first.delete(key)
-    this.offsets.forget(place.topic, place.partition)
-    if (!this.#owns(place)) this.#pendingSeeks.set(key, { place, offset })
+    this.#forget(place)
+    if (!this.#owns(place)) this.#seeks.defer(place, offset)
     else {
       this.#settle(place, offset)
       void this.#commitSought()
@@ -195,20 +184,18 @@ export class ConsumerLoop {
 
   /** Commits the new position after a seek, so that the group continues there too. */
   #settle(place: TopicPartition, offset: number): void {
-    this.#seekNow(place, offset)
+    this.#seeks.apply(place, offset)
     if (offset >= 0) this.offsets.resolve(place.topic, place.partition, offset - 1)
     else if (this.#options.config.autoCommit) void this.#commitOnceKnown(place)
   }
 
   /** The beginning and the end have to be looked up. */
   async #commitOnceKnown(place: TopicPartition): Promise<void> {
-    const key = partitionName(place)
-    const seeks = this.#ensureSeekCounter(key)
-    const seeksBefore = seeks.count
+    const isStale = this.#seeks.watch(place)
     const { signal } = this.#end
     const position = await this.#options.native.position(place, { signal }).catch(() => -1)
     // Once a handler has messages, the position is past them.
-    const hasMoved = seeks.count !== seeksBefore || this.#first.has(key)
+    const hasMoved = isStale() || this.#first.has(partitionName(place))
     if (position < 0 || hasMoved) return
     this.offsets.resolve(place.topic, place.partition, position - 1)
     await this.#commitSought()
@@ -308,11 +295,7 @@ export class ConsumerLoop {
   /** Partitions were assigned: earlier seeks are applied now. */
   assigned(partitions: readonly TopicPartition[]): void {
     this.#hasJoined = true
-    for (const place of partitions) {
-      const pending = this.#pendingSeeks.get(partitionName(place))
-      if (pending !== undefined) this.#settle(place, pending.offset)
-      this.#pendingSeeks.delete(partitionName(place))
-    }
+    for (const [place, offset] of this.#seeks.assigned(partitions)) this.#settle(place, offset)
     // The handler of a partition that was lost may still be running.
     this.#options.native.pause(partitions.filter((place) => this.isBusy(place)))
     this.#heartbeatMs = clock.monotonicMs()
@@ -329,6 +312,7 @@ export class ConsumerLoop {
         })
       })
     }
+    this.#seeks.revoked(partitions.filter((place) => this.#owns(place)))
     this.lost(partitions)
   }
 
@@ -346,31 +330,20 @@ export class ConsumerLoop {
   }
 
   lost(partitions: readonly TopicPartition[]): void {
-    for (const place of partitions) {
-      this.#ensureSeekCounter(partitionName(place)).count++
-      this.#starts.delete(partitionName(place))
-      this.#first.delete(partitionName(place))
-      this.offsets.forget(place.topic, place.partition)
-    }
+    for (const place of partitions) this.#forget(place)
   }
 
-  #ensureSeekCounter(key: string): { count: number } {
-    const seeks = this.#seeks.get(key) ?? { count: 0 }
-    this.#seeks.set(key, seeks)
-    return seeks
+  #forget(place: TopicPartition): void {
+    this.#seeks.invalidate(place)
+    this.#starts.delete(partitionName(place))
+    this.#first.delete(partitionName(place))
+    this.offsets.forget(place.topic, place.partition)
   }
 
   #owns({ topic, partition }: TopicPartition): boolean {
     return this.#options.native
       .assignment()
       .some((assigned) => assigned.topic === topic && assigned.partition === partition)
-  }
-
-  #seekNow(place: TopicPartition, offset: number): void {
-    const { native } = this.#options
-    if (offset === EARLIEST) native.seekToBeginning([place])
-    else if (offset === LATEST) native.seekToEnd([place])
-    else native.seek(place, offset)
   }
 
   async #handleAlone(records: PartitionRecords): Promise<void> {
@@ -408,9 +381,8 @@ export class ConsumerLoop {
 
   /** A rebalance ends the batch early. The next poll joins the group. */
   async #handle(records: PartitionRecords): Promise<void> {
-    const seeks = this.#ensureSeekCounter(partitionName(records))
-    const seeksBefore = seeks.count
-    const isStale = (): boolean => seeks.count !== seeksBefore
+    this.#seeks.read(records)
+    const isStale = this.#seeks.watch(records)
     let isOver = false
     try {
       await this.#handleBatch(records, isStale, async () => {
@@ -431,7 +403,7 @@ export class ConsumerLoop {
     isStale: () => boolean,
     heartbeat: () => Promise<void>,
   ): Promise<void> {
-    const { config, instrumentation } = this.#options
+    const { native, config, instrumentation } = this.#options
     const batch =
       config.eachMessage === undefined ? new KafkaJsBatch(records) : new BatchOffsets(records)
     const { topic, partition } = batch
@@ -464,7 +436,7 @@ export class ConsumerLoop {
       if (lacksResolvedOffset) this.offsets.resolve(topic, partition, Number(first) - 1)
       // The seek comes first: if the commit fails, the rest of the batch must not be skipped.
       if (!isStale())
-        this.#seekNow(batch, this.offsets.next(topic, partition) ?? Number(batch.firstOffset()))
+        native.seek(batch, this.offsets.next(topic, partition) ?? Number(batch.firstOffset()))
       await this.#commitIfAuto()
       throw error
     }
@@ -476,7 +448,7 @@ export class ConsumerLoop {
     const next =
       this.offsets.next(topic, partition) ?? Number(batch.firstOffset() ?? batch.nextOffset)
     const mustSeekBack = !isStale() && this.#owns(batch) && next !== batch.nextOffset
-    if (mustSeekBack) this.#seekNow(batch, next)
+    if (mustSeekBack) native.seek(batch, next)
     await this.#commitIfAuto()
     this.#emitHeartbeat()
     this.#retryTimes = new RetryTimes(this.#options.retry)

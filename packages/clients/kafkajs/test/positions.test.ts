@@ -1,0 +1,63 @@
+// Tests where a consumer continues after its position has moved.
+import assert from 'node:assert/strict'
+import { test } from 'node:test'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { startKafka } from '@samsa/testing'
+import { until } from '@samsa/waits'
+import { Kafka } from '../src/index.ts'
+
+const topic = 'orders'
+
+/** The member whose `clientId` is first in the alphabet gets the partition. */
+async function member(address: string, clientId: string, fromBeginning: boolean) {
+  const kafka = new Kafka({ brokers: [address], clientId, logLevel: 0 })
+  const consumer = kafka.consumer({ groupId: 'g', maxWaitTimeInMs: 20, heartbeatInterval: 50 })
+  await consumer.subscribe({ topic, fromBeginning })
+  return Object.assign(consumer, { [Symbol.asyncDispose]: () => consumer.disconnect() })
+}
+
+for (const { autoCommit, offset, expected } of [
+  { autoCommit: false, offset: '1', expected: ['c', 'b', 'c', 'd'] },
+  { autoCommit: true, offset: '-2', expected: ['c', 'a', 'b', 'c', 'd'] },
+]) {
+  test(`a seek to ${offset} outlasts a rebalance, with autoCommit ${autoCommit}`, async () => {
+    await using broker = await startKafka({ topics: [topic] })
+    await broker.produce(topic, ['a', 'b', 'c'])
+    await using first = await member(broker.bootstrapServers, 'first', false)
+    await using second = await member(broker.bootstrapServers, 'second', false)
+    const seen: string[] = []
+    await first.run({
+      autoCommit,
+      eachMessage: async ({ message }) => void seen.push(String(message.value)),
+    })
+    first.seek({ topic, partition: 0, offset: '2' })
+    await until(() => seen.length === 1, 'the last message')
+    first.on(first.events.REBALANCING, () => first.seek({ topic, partition: 0, offset }))
+    await second.run({ eachMessage: () => Promise.resolve() })
+    // Without the seek, the consumer needs this time to find the end.
+    await sleep(200)
+    await broker.produce(topic, ['d'])
+    await until(() => seen.includes('d'), 'the new message')
+    assert.deepEqual(seen, expected)
+  })
+}
+
+test('a seek is dropped when another member gets the partition', async () => {
+  await using broker = await startKafka({ topics: [topic] })
+  await broker.produce(topic, ['a', 'b'])
+  await using first = await member(broker.bootstrapServers, 'first', true)
+  await using second = await member(broker.bootstrapServers, 'second', true)
+  const seen: string[] = []
+  await second.run({ eachMessage: async ({ message }) => void seen.push(String(message.value)) })
+  await broker.groups.caughtUp('g', topic)
+  const forget = second.on(second.events.REBALANCING, () => {
+    second.seek({ topic, partition: 0, offset: '1' })
+    forget()
+  })
+  await first.run({ eachMessage: () => Promise.resolve() })
+  await broker.groups.caughtUp('g', topic)
+  await first.disconnect()
+  await broker.produce(topic, ['c'])
+  await until(() => seen.includes('c'), 'the new message')
+  assert.deepEqual(seen, ['a', 'b', 'c'])
+})

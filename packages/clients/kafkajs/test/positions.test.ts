@@ -61,3 +61,86 @@ test('a seek is dropped when another member gets the partition', async () => {
   await until(() => seen.includes('c'), 'the new message')
   assert.deepEqual(seen, ['a', 'b', 'c'])
 })
+
+for (const failure of ['throws', 'resolves nothing']) {
+  test(`a handler that ${failure} skips no message of a topic that was created again`, async () => {
+    await using broker = await startKafka({ topics: [topic] })
+    await broker.produce(topic, ['old', 'old'])
+    await using consumer = await member(broker.bootstrapServers, 'first', true)
+    const seen: string[] = []
+    let hasFailed = false
+    await consumer.run({
+      eachBatchAutoResolve: false,
+      eachBatch: async ({ batch, resolveOffset }) => {
+        const values = batch.messages.map(({ value }) => String(value))
+        if (values.includes('a') && !hasFailed) {
+          hasFailed = true
+          if (failure === 'throws') throw new Error('the database is away')
+          return
+        }
+        seen.push(...values)
+        resolveOffset(batch.lastOffset())
+      },
+    })
+    await broker.groups.caughtUp('g', topic)
+    await broker.deleteTopic(topic)
+    await broker.createTopic(topic)
+    await broker.produce(topic, ['a', 'b', 'c'])
+    await until(() => seen.includes('c'), 'the last message')
+    assert.deepEqual(seen, ['old', 'old', 'a', 'b', 'c'])
+  })
+}
+
+for (const [where, offset] of Object.entries({ before: '0', after: '100' })) {
+  test(`a message that fails is retried when the position was ${where} the log`, async () => {
+    await using broker = await startKafka({ topics: [{ name: topic, partitions: 2 }] })
+    await broker.produce(topic, [
+      { partition: 0, value: 'deleted' },
+      { partition: 1, value: 'slow' },
+    ])
+    await broker
+      .client()
+      .admin()
+      .deleteRecords([{ topic, partition: 0, beforeOffset: 1 }])
+    await using consumer = await member(broker.bootstrapServers, 'first', false)
+    const slow = Promise.withResolvers<void>()
+    using _release = { [Symbol.dispose]: () => slow.resolve() }
+    const seen: string[] = []
+    await consumer.run({
+      partitionsConsumedConcurrently: 2,
+      eachMessage: async ({ partition, message }) => {
+        const count = seen.push(String(message.value))
+        // An idle consumer would resolve the gap as an empty batch.
+        if (partition === 1) await slow.promise
+        else if (count === 2) {
+          slow.resolve()
+          throw new Error('the database is away')
+        }
+      },
+    })
+    consumer.seek({ topic, partition: 1, offset: '0' })
+    await until(() => seen.length === 1, 'the slow handler')
+    consumer.seek({ topic, partition: 0, offset })
+    let written = 0
+    await until(async () => {
+      await broker.produce(topic, { partition: 0, value: String(written++) })
+      return seen.length >= 3
+    }, 'two messages after the reset')
+    assert.equal(seen[2], seen[1])
+  })
+}
+
+test('an offset that is resolved after its handler has returned still counts', async () => {
+  await using broker = await startKafka({ topics: [topic] })
+  await broker.produce(topic, ['a'])
+  await using consumer = await member(broker.bootstrapServers, 'first', true)
+  await consumer.run({
+    autoCommit: false,
+    eachBatchAutoResolve: false,
+    eachBatch: async ({ batch, resolveOffset, commitOffsetsIfNecessary, uncommittedOffsets }) => {
+      await commitOffsetsIfNecessary(uncommittedOffsets())
+      setImmediate(() => resolveOffset(batch.lastOffset()))
+    },
+  })
+  await broker.groups.caughtUp('g', topic)
+})

@@ -381,7 +381,7 @@ export class ConsumerLoop {
 
   /** A rebalance ends the batch early. The next poll joins the group. */
   async #handle(records: PartitionRecords): Promise<void> {
-    this.#seeks.read(records)
+    this.#followPosition(records)
     const isStale = this.#seeks.watch(records)
     let isOver = false
     try {
@@ -398,12 +398,28 @@ export class ConsumerLoop {
     }
   }
 
+  /**
+   * The native consumer moves a position that is out of range, or whose topic was created again.
+   * Going back to an offset from before that would skip messages.
+   */
+  #followPosition(records: PartitionRecords): void {
+    const { topic, partition } = records
+    const next = this.offsets.next(topic, partition)
+    // After a rewind, the program may have resolved further offsets.
+    const expected = this.#seeks.read(records) ?? next
+    const [first] = records
+    if (first === undefined || expected === undefined) return
+    if (first.offset < expected) this.#forget(records)
+    else if (next !== undefined && first.offset > next)
+      this.offsets.resolve(topic, partition, first.offset - 1)
+  }
+
   async #handleBatch(
     records: PartitionRecords,
     isStale: () => boolean,
     heartbeat: () => Promise<void>,
   ): Promise<void> {
-    const { native, config, instrumentation } = this.#options
+    const { config, instrumentation } = this.#options
     const batch =
       config.eachMessage === undefined ? new KafkaJsBatch(records) : new BatchOffsets(records)
     const { topic, partition } = batch
@@ -436,7 +452,10 @@ export class ConsumerLoop {
       if (lacksResolvedOffset) this.offsets.resolve(topic, partition, Number(first) - 1)
       // The seek comes first: if the commit fails, the rest of the batch must not be skipped.
       if (!isStale())
-        native.seek(batch, this.offsets.next(topic, partition) ?? Number(batch.firstOffset()))
+        this.#seeks.rewind(
+          batch,
+          this.offsets.next(topic, partition) ?? Number(batch.firstOffset()),
+        )
       await this.#commitIfAuto()
       throw error
     }
@@ -448,7 +467,7 @@ export class ConsumerLoop {
     const next =
       this.offsets.next(topic, partition) ?? Number(batch.firstOffset() ?? batch.nextOffset)
     const mustSeekBack = !isStale() && this.#owns(batch) && next !== batch.nextOffset
-    if (mustSeekBack) native.seek(batch, next)
+    if (mustSeekBack) this.#seeks.rewind(batch, next)
     await this.#commitIfAuto()
     this.#emitHeartbeat()
     this.#retryTimes = new RetryTimes(this.#options.retry)

@@ -4,7 +4,7 @@ import { partitionName } from '@samsa/stdx'
 const EARLIEST = -2
 const LATEST = -1
 
-/** Moves the positions of the native consumer, and keeps the program's seeks until they are read. */
+/** Moves the positions of the native consumer, and keeps seeks until they are read. */
 export class Seeks {
   readonly #native: NativeConsumer
   /** The number of seeks and revocations of each partition. */
@@ -18,6 +18,8 @@ export class Seeks {
    * assignment: after that, another member has moved on.
    */
   readonly #interrupted = new Map<string, number>()
+  /** The offsets to which the loop has gone back, until the next batch. */
+  readonly #rewound = new Map<string, number>()
 
   constructor(native: NativeConsumer) {
     this.#native = native
@@ -33,6 +35,7 @@ export class Seeks {
   /** Makes the batch of a running handler stale. */
   invalidate(place: TopicPartition): void {
     this.#counter(place).count++
+    this.#rewound.delete(partitionName(place))
     this.#unread.delete(partitionName(place))
   }
 
@@ -47,14 +50,22 @@ export class Seeks {
     this.#pending.delete(key)
     this.#interrupted.delete(key)
     this.#unread.set(key, offset)
-    if (offset === EARLIEST) this.#native.seekToBeginning([place])
-    else if (offset === LATEST) this.#native.seekToEnd([place])
-    else this.#native.seek(place, offset)
+    this.#move(place, offset)
   }
 
-  /** A batch of the partition has been read. */
-  read(place: TopicPartition): void {
-    this.#unread.delete(partitionName(place))
+  /** Goes back to the messages of a batch that were not resolved. */
+  rewind(place: TopicPartition, offset: number): void {
+    this.#rewound.set(partitionName(place), offset)
+    this.#move(place, offset)
+  }
+
+  /** A batch has been read. Returns the offset of the `rewind` before it, if any. */
+  read(place: TopicPartition): number | undefined {
+    const key = partitionName(place)
+    const rewound = this.#rewound.get(key)
+    this.#rewound.delete(key)
+    this.#unread.delete(key)
+    return rewound
   }
 
   /** The native consumer is about to forget its positions in these partitions. */
@@ -77,6 +88,12 @@ export class Seeks {
     }
     this.#interrupted.clear()
     return due
+  }
+
+  #move(place: TopicPartition, offset: number): void {
+    if (offset === EARLIEST) this.#native.seekToBeginning([place])
+    else if (offset === LATEST) this.#native.seekToEnd([place])
+    else this.#native.seek(place, offset)
   }
 
   #counter(place: TopicPartition): { count: number } {

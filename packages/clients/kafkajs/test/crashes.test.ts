@@ -6,12 +6,12 @@ import { until } from '@samsa/waits'
 import original from 'kafkajs'
 import { Kafka } from '../src/index.ts'
 
-const topic = 'orders'
+const TOPIC = 'orders'
 
 async function subscribed(address: string, Client = Kafka) {
   const kafka = new Client({ brokers: [address], logLevel: 0 })
   const consumer = kafka.consumer({ groupId: 'g', maxWaitTimeInMs: 20 })
-  await consumer.subscribe({ topic, fromBeginning: true })
+  await consumer.subscribe({ topic: TOPIC, fromBeginning: true })
   return Object.assign(consumer, { [Symbol.asyncDispose]: () => consumer.disconnect() })
 }
 
@@ -21,8 +21,8 @@ for (const [library, Client] of Object.entries({
 })) {
   for (const pauses of [false, true]) {
     test(`${library}: a final error of a concurrent handler${pauses ? ' that pauses' : ''} is not retried`, async () => {
-      await using broker = await startKafka({ topics: [topic] })
-      await broker.produce(topic, ['a'])
+      await using broker = await startKafka({ topics: [TOPIC] })
+      await broker.produce(TOPIC, ['a'])
       await using consumer = await subscribed(broker.bootstrapServers, Client)
       const restarts: boolean[] = []
       consumer.on(consumer.events.CRASH, ({ payload }) => restarts.push(payload.restart))
@@ -44,8 +44,8 @@ for (const [library, Client] of Object.entries({
 
 // kafkajs accepts this call too, but then often fails on a connection that it has just closed.
 test('a listener of CRASH may run a consumer that does not restart', async () => {
-  await using broker = await startKafka({ topics: [topic] })
-  await broker.produce(topic, ['a', 'b'])
+  await using broker = await startKafka({ topics: [TOPIC] })
+  await broker.produce(TOPIC, ['a', 'b'])
   await using consumer = await subscribed(broker.bootstrapServers)
   const seen: string[] = []
   consumer.on(consumer.events.CRASH, () => {

@@ -273,6 +273,8 @@ test('a broker does not start with defaults that no topic may have', () => {
   const least = 'log.cleaner.min.compaction.lag.ms=5'
   assert.equal(problemsOf(least, 'log.cleaner.max.compaction.lag.ms=5'), '')
   assert.match(problemsOf(least, 'log.cleaner.max.compaction.lag.ms=4'), /min.*\(5\).*max.*\(4\)/)
+  const controller = ['process.roles=controller', 'listeners=CONTROLLER://:9093']
+  assert.equal(problemsOf(...controller, least, 'log.cleaner.max.compaction.lag.ms=4'), '')
   const retention = ['log.retention.hours=1', 'log.local.retention.ms=3600001']
   assert.equal(problemsOf(...retention), '')
   assert.match(

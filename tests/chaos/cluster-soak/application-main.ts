@@ -1,5 +1,6 @@
 // A process of the application. The `main` one has the ledger with its journal, and lives through the
-// run. The `second` one is another instance of the aggregation, which may be killed.
+// run. The `second` one is another instance of the aggregation, which may be killed. The `probe`
+// measures latency, and has a process of its own so that no other work holds up its event loop.
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
@@ -11,6 +12,7 @@ import type { Difference } from '../../harness/ledger/journal.ts'
 import { Ledger } from '../../harness/ledger/ledger.ts'
 import { linkOver } from './application.ts'
 import type { Calls, Status } from './application.ts'
+import { LatencyProbe } from './latency.ts'
 import { accessTo, RETENTION_MS } from './site.ts'
 import type { Site } from './site.ts'
 import { ALL_WORKLOADS, CLIENT_WORKLOADS, SESSION_MS, sessionName } from './workloads.ts'
@@ -85,6 +87,7 @@ function runMain(): Calls {
         sessions: sessions.splice(0),
         errors: [...errors.splice(0), ...ledger.errors.slice(reported.errors)],
         differences: differences.length,
+        latenciesMs: [],
       }
       reported = { entries: ledger.size, errors: ledger.errors.length }
       return status
@@ -114,9 +117,27 @@ function runSecond(): Pick<Calls, 'begin' | 'status'> {
       sessions: sessions.splice(0),
       errors: errors.splice(0),
       differences: 0,
+      latenciesMs: [],
     }),
   }
 }
 
-linkOver(process.stdin, process.stdout).serve(process.argv[3] === 'main' ? runMain() : runSecond())
+function runProbe(): Pick<Calls, 'begin' | 'status'> {
+  let probe: LatencyProbe | undefined
+  return {
+    async begin() {
+      probe = new LatencyProbe(access.user, (error) => errors.push(`probe: ${messageOf(error)}`))
+    },
+    status: () => ({
+      entries: 0,
+      sessions: [],
+      errors: errors.splice(0),
+      differences: 0,
+      latenciesMs: probe?.takeLatenciesMs() ?? [],
+    }),
+  }
+}
+
+const run = { main: runMain, second: runSecond, probe: runProbe }[process.argv[3] ?? '']
+linkOver(process.stdin, process.stdout).serve(present(run, 'the role is an argument')())
 process.stdin.on('end', () => process.exit())

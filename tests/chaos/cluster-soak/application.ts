@@ -18,9 +18,12 @@ export interface Status {
   readonly errors: readonly string[]
   /** Of the whole run. */
   readonly differences: number
+  readonly latenciesMs: readonly number[]
 }
 
-/** The second process has only `begin` and `status`. */
+type Role = 'main' | 'second' | 'probe'
+
+/** The second process and the probe have only `begin` and `status`. */
 export interface Calls {
   begin(): Promise<void>
   status(): Status
@@ -45,10 +48,10 @@ export function linkOver(input: Readable, output: Writable): CallLink<Calls> {
 export class Application implements AsyncDisposable {
   readonly heapDir: string
   readonly #site: Site
-  readonly #role: 'main' | 'second'
+  readonly #role: Role
   #running: { child: ChildProcessWithoutNullStreams; link: CallLink<Calls> } | undefined
 
-  constructor(site: Site, role: 'main' | 'second') {
+  constructor(site: Site, role: Role) {
     this.#site = site
     this.#role = role
     this.heapDir = join(site.folder, `${role}-heaps`)

@@ -10,6 +10,7 @@ export interface Stage {
   readonly cluster: Cluster
   readonly main: Application
   readonly second: Application
+  readonly probe: Application
 }
 
 /** Longer than the sessions of a broker and of the ledger's consumers, and than its transactions. */

@@ -15,17 +15,10 @@ import { Application } from './application.ts'
 import type { Status } from './application.ts'
 import { FAULTS, planFaults } from './faults.ts'
 import type { PlannedFault, Stage } from './faults.ts'
-import { LatencyProbe, TICK_PARTITIONS, TICKS } from './latency.ts'
+import { TICK_PARTITIONS, TICKS } from './latency.ts'
 import { drawPlot, formatTable } from './report.ts'
 import { Sampler } from './sampler.ts'
-import {
-  accessTo,
-  prepareCluster,
-  removeStrays,
-  RETENTION_MS,
-  shortenTopics,
-  startSecured,
-} from './site.ts'
+import { prepareCluster, removeStrays, RETENTION_MS, shortenTopics, startSecured } from './site.ts'
 import type { Site } from './site.ts'
 import { GAUGES, judge, SAMPLE_EVERY_S } from './verdict.ts'
 import type { Sample } from './verdict.ts'
@@ -67,9 +60,10 @@ export const clusterSoak: Suite = {
     const topics = [TICKS, SESSIONS].map((name) => ({ name, partitions: TICK_PARTITIONS }))
     ;(await cluster.admin.createTopics(topics)).all()
     const [main, second] = [new Application(site, 'main'), new Application(site, 'second')]
-    for (const application of [main, second]) await running.use(application).start()
+    const probe = new Application(site, 'probe')
+    for (const application of [main, second, probe]) await running.use(application).start()
 
-    const soak = new Soak({ cluster, main, second }, site, lengthS, log)
+    const soak = new Soak({ cluster, main, second, probe }, site, lengthS, log)
     const outcome = await soak.run(planFaults(seed, lengthS, names))
     if (lengthS >= FULL_LENGTH_S && !given) {
       const where = `at commit ${String(commit).trim()}, on ${cpus().length} cores, with \`SOAK_SEED=${seed}\``
@@ -111,18 +105,16 @@ class Soak {
 
   /** Returns the result as Markdown. */
   async run(plan: readonly PlannedFault[]): Promise<string> {
-    const { cluster, main, second } = this.#stage
+    const { cluster, main, second, probe } = this.#stage
     await this.#attempt('the run', async () => {
-      await using probe = new LatencyProbe(accessTo(this.#site).user, (error) =>
-        this.#noteErrors([`latency probe: ${messageOf(error)}`]),
-      )
       await Promise.all([
-        this.#sample(new Sampler(this.#stage, this.#site, probe)),
+        this.#sample(new Sampler(this.#stage, this.#site)),
         this.#shorten(60),
         this.#shorten(RETENTION_MS / 1000),
         this.#suffer(plan),
       ]).finally(() => this.#broken.abort())
     })
+    await probe.kill()
     await this.#attempt('the audit', async () => {
       this.#log.check('the second process lives', second.running)
       await second.kill()
@@ -199,25 +191,27 @@ class Soak {
   }
 
   async #sample(sampler: Sampler): Promise<void> {
-    const { cluster, main, second } = this.#stage
+    const { cluster, main, second, probe } = this.#stage
     for (let atS = SAMPLE_EVERY_S; atS <= this.#lengthS; atS += SAMPLE_EVERY_S) {
       await this.#until(atS)
       if (!cluster.node(1).running) throw new Error('node 1 has ended')
-      // The second process can be down, or still be starting.
+      const { latenciesMs, errors } = await probe.link.call('status')
       const status = await main.link.call('status')
+      // The second process can be down, or still be starting.
       const other = await second.link.call('status').catch(() => undefined)
       const sessions = [...status.sessions, ...(other?.sessions ?? [])]
       this.#sessions.push(...sessions)
       this.#entries += status.entries
-      this.#noteErrors([...status.errors, ...(other?.errors ?? [])])
+      this.#noteErrors([...errors, ...status.errors, ...(other?.errors ?? [])])
       if (status.differences > 0) this.#print(`the ledger has ${status.differences} differences`)
       // It stands for the time since the last one.
       const sample = {
         atS: atS - SAMPLE_EVERY_S / 2,
-        gauges: await sampler.read({ ...status, sessions }),
+        gauges: await sampler.read({ ...status, sessions, latenciesMs }),
       }
       this.#samples.push(sample)
       appendFileSync(join(FOLDER, 'samples.jsonl'), `${JSON.stringify(sample)}\n`)
+      appendFileSync(join(FOLDER, 'latencies.txt'), `${latenciesMs.map(Math.round).join(' ')}\n`)
       if (atS % 60 === 0) this.#writePlot()
     }
   }

@@ -8,7 +8,6 @@ import { privateMib } from '../../harness/private-memory.ts'
 import { countDescriptors, cpuSeconds, readHeapsMib } from '../../harness/process-usage.ts'
 import type { Status } from './application.ts'
 import type { Stage } from './faults.ts'
-import type { LatencyProbe } from './latency.ts'
 import { HEAP_EVERY_MS } from './site.ts'
 import type { Site } from './site.ts'
 import type { Parts, Sample } from './verdict.ts'
@@ -21,19 +20,16 @@ const TICKS_PER_SECOND = 100
 export class Sampler {
   readonly #stage: Stage
   readonly #site: Site
-  readonly #probe: LatencyProbe
   #last: Clocks
 
-  constructor(stage: Stage, site: Site, probe: LatencyProbe) {
+  constructor(stage: Stage, site: Site) {
     this.#stage = stage
     this.#site = site
-    this.#probe = probe
     this.#last = this.#readClocks()
-    probe.takeP99Ms()
   }
 
   /** Rates and the latency are those since the last call. */
-  async read({ entries, sessions }: Status): Promise<Sample['gauges']> {
+  async read({ entries, sessions, latenciesMs }: Status): Promise<Sample['gauges']> {
     const { cluster, main } = this.#stage
     const [survivor, others] = [cluster.node(1), cluster.nodes.slice(1)]
     const [last, now] = [this.#last, (this.#last = this.#readClocks())]
@@ -61,7 +57,8 @@ export class Sampler {
         others.filter(({ running }) => running).map(({ id, pid }) => [id, privateMib(pid)]),
       ),
       nodeThreads: whole(readdirSync(`/proc/${survivor.pid}/task`).length),
-      p99: whole(this.#probe.takeP99Ms()),
+      p50: quantile(latenciesMs, 0.5),
+      p99: quantile(latenciesMs, 0.99),
       entries: whole((60 * entries) / seconds),
       sessions: whole((60 * succeeded) / seconds),
       ownCpu,
@@ -74,14 +71,14 @@ export class Sampler {
   }
 
   #readClocks(): Clocks {
-    const { cluster, main, second } = this.#stage
+    const { cluster, main, second, probe } = this.#stage
     const nodes = Object.fromEntries(cluster.nodes.map((node) => [`node ${node.id}`, node]))
     const harness = { pid: process.pid, running: true }
     return {
       wallS: performance.now() / 1000,
       machineS: sumOf(cpus(), ({ times }) => times.user + times.nice + times.sys) / 1000,
       stolenS: readStolenSeconds(),
-      processes: Object.entries({ ...nodes, main, second, harness })
+      processes: Object.entries({ ...nodes, main, second, probe, harness })
         .filter(([, { running }]) => running)
         .map(([name, { pid }]) => ({ name, pid, cpuS: cpuSeconds(pid) })),
     }
@@ -100,11 +97,15 @@ function readStolenSeconds(): number {
   return Number(readFileSync('/proc/stat', 'utf8').split(/\s+/)[8]) / TICKS_PER_SECOND
 }
 
-/** It shows a machine that gets slower. It is short, because the probe shares this thread. */
+/** It shows a machine that gets slower. */
 function timeFixedWorkMs(): number {
   const startMs = performance.now()
   JSON.parse(FIXED_JSON)
   return performance.now() - startMs
+}
+
+function quantile(values: readonly number[], share: number): Parts {
+  return whole(values.toSorted((a, b) => a - b)[Math.ceil(share * values.length) - 1])
 }
 
 function whole(value: number | undefined): Parts {

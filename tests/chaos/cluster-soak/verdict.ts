@@ -23,6 +23,7 @@ export const GAUGES = {
   otherDisks: { title: 'Nodes 2 and 3, and the application: disk, MiB', rule: 'flat' },
   entries: { title: 'Entries of the ledger a minute', rule: 'load' },
   sessions: { title: 'Successful sessions a minute', rule: 'load' },
+  p50: { title: 'Median from producer to consumer, ms', rule: 'none' },
   othersResident: { title: 'Nodes 2 and 3, which restart: resident memory, MiB', rule: 'none' },
   nodeThreads: { title: 'Node 1: threads', rule: 'none' },
   ownCpu: { title: 'CPU of this run, cores', rule: 'none' },

@@ -13,7 +13,7 @@ import { isBytes } from '@samsa/stdx'
 import { keepTime } from './clock.ts'
 import { FileSender } from './file-sender.ts'
 import { networkError } from './network-error.ts'
-import { descriptorOf } from './read-buffer.ts'
+import { descriptorOf, takenOfCurrentWrite } from './read-buffer.ts'
 import { systemSendFile } from './system-sendfile.ts'
 import { nextTick } from './real-timers.ts'
 
@@ -107,7 +107,9 @@ export class NodeConnection implements Connection {
   }
 
   get pendingBytes(): number {
-    return this.#queuedBytes + this.#socket.writableLength + (this.#sender?.pendingBytes ?? 0)
+    const { writableLength } = this.#socket
+    const inStream = writableLength === 0 ? 0 : writableLength - takenOfCurrentWrite(this.#socket)
+    return this.#queuedBytes + inStream + (this.#sender?.pendingBytes ?? 0)
   }
 
   get sendsFiles(): boolean {

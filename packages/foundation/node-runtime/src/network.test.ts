@@ -316,6 +316,22 @@ test('last writes are sent at once and in order, until the peer is too slow; `dr
   assert.deepEqual([received.length, ...received.subarray(0, 4)], [3 + (32 << 20), 0, 1, 2, 3])
 })
 
+test('`pendingBytes` falls while a slow peer reads one large write', async () => {
+  const server = await serve('shared', (connection) => ({
+    data: () => connection.write([Buffer.alloc(64 << 20)]),
+    closed() {},
+  }))
+  const socket = connect(server.port, '127.0.0.1')
+  socket.write('a')
+  let received = 0
+  for await (const chunk of socket.iterator({ destroyOnReturn: false }))
+    if ((received += chunk.length) >= 16 << 20) break
+  const pendingBytes = server.connections[0]?.pendingBytes ?? 0
+  socket.destroy()
+  await closeListener(server)
+  assert.ok(pendingBytes > 0 && pendingBytes <= 48 << 20, `${pendingBytes} bytes are pending`)
+})
+
 test('the memory of a last write is released', async () => {
   let releases = 0
   const server = await serve('shared', (connection) => ({

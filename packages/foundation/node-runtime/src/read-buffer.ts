@@ -99,7 +99,24 @@ export function readDecrypted(socket: Socket, deliver: (chunk: Uint8Array) => vo
  */
 export function descriptorOf(socket: Socket): number {
   if ('encrypted' in socket) return -1
-  const handle: unknown = Reflect.get(socket, '_handle')
-  if (typeof handle !== 'object' || handle === null) return -1
-  return 'fd' in handle && typeof handle.fd === 'number' ? handle.fd : -1
+  const descriptor = fieldOf(fieldOf(socket, '_handle'), 'fd')
+  return typeof descriptor === 'number' ? descriptor : -1
+}
+
+/**
+ * How much of the stream's current write the kernel has taken. `writableLength` counts a write in
+ * full until its end, so a slow peer of a large one would seem not to read at all. 0 if the
+ * undocumented fields are not available.
+ */
+export function takenOfCurrentWrite(socket: Socket): number {
+  const handle = fieldOf(socket, '_handle')
+  // The handle of TLS has that of TCP as its parent.
+  const left = fieldOf(fieldOf(handle, '_parent') ?? handle, 'writeQueueSize')
+  const whole = fieldOf(fieldOf(socket, '_writableState'), 'writelen')
+  const isKnown = typeof left === 'number' && typeof whole === 'number' && left > 0
+  return isKnown ? Math.max(0, whole - left) : 0
+}
+
+function fieldOf(owner: unknown, name: string): unknown {
+  return typeof owner === 'object' && owner !== null ? Reflect.get(owner, name) : undefined
 }

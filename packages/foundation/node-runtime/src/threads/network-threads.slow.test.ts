@@ -203,6 +203,17 @@ test('a write is pending until a slow peer takes it, and `end` sends it first', 
   assert.deepEqual(releases, [false])
 })
 
+test('`pendingBytes` falls while a slow peer reads one large write', async (t) => {
+  const own = await (await listen(t)).open()
+  const releases: unknown[] = []
+  own.connection.write([Buffer.alloc(64 * MIB)], (isDropped) => releases.push(isDropped))
+  let received = 0
+  for await (const chunk of own.client.iterator({ destroyOnReturn: false }))
+    if ((received += chunk.length) >= 16 * MIB) break
+  await until(() => own.connection.pendingBytes < 49 * MIB)
+  assert.deepEqual(releases, [])
+})
+
 test('a peer that leaves unread writes closes even a paused connection', async (t) => {
   const server = await listen(t)
   // Before, while and after the thread gets the write.

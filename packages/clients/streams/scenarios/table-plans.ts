@@ -31,6 +31,7 @@ interface Plan {
   readonly text: string
   /** Only tables with keys of one kind can be joined. */
   readonly keys: 'plain' | 'windows' | 'sessions'
+  readonly isVersioned?: boolean
   build(builder: StreamsBuilder, built: readonly Table[]): Table
   rows(inputs: readonly Input[], known: readonly Rows[]): Rows
 }
@@ -137,16 +138,25 @@ function derivedTable(random: Chance, earlier: readonly Plan[], options: object)
           .map((key) => [key, joined(lefts.get(key) ?? null, rights.get(key) ?? null)])
       },
     )
-  const foreignKeyJoin = (kind: 'join' | 'leftJoin', other = choose('plain')): Plan =>
-    step(
-      `foreign-key ${kind} with ${other}`,
+  // The timestamps of its results can fall, and a versioned store must not take those for late.
+  const isVersioned = 'caching' in options && own % 2 === 0
+  const versioned = isVersioned && { historyRetentionMs: 100 }
+  const foreignKeyJoin = (kind: 'join' | 'leftJoin', other = choose('plain')): Plan => ({
+    isVersioned,
+    ...step(
+      `${isVersioned ? 'versioned ' : ''}foreign-key ${kind} with ${other}`,
       (table, built) =>
-        (table[kind] as Table['leftJoin'])(at(built, other), keyIn, joined, options),
+        (table[kind] as Table['leftJoin'])(at(built, other), keyIn, joined, {
+          ...options,
+          ...versioned,
+        }),
       (entries, known) =>
         entries
           .filter(([, value]) => kind === 'leftJoin' || at(known, other).has(keyIn(value)))
           .map(([key, value]) => [key, joined(value, at(known, other).get(keyIn(value)) ?? null)]),
-    )
+    ),
+  })
+  const maySuppress = !earlier.some((plan) => plan.isVersioned)
   const steps: Plan[] = [
     step(
       'filter',
@@ -159,8 +169,8 @@ function derivedTable(random: Chance, earlier: readonly Plan[], options: object)
       (entries) => entries.map(([key, value]) => [key, mapped(value)]),
     ),
     step(
-      'suppress',
-      (table) => table.suppress({ untilTimeLimitMs: 0 }),
+      maySuppress ? 'suppress' : 'alias',
+      (table) => (maySuppress ? table.suppress({ untilTimeLimitMs: 0 }) : table),
       (entries) => entries,
     ),
     {

@@ -131,6 +131,32 @@ simulated(
   },
 )
 
+simulated(
+  'the partitioner that a foreign-key join declares is checked, not murmur2',
+  async (cluster) => {
+    const partition = 1 - partitionForKey(Buffer.from('a'), 2)
+    await cluster.createTopics(2, 'orders')
+    await cluster.producer.send({ topic: 'in', partition, key: 'a', value: 'x' })
+    await cluster.send('orders', 'o=a')
+    const join = (declared: number) =>
+      buildTopology((builder) =>
+        builder
+          .table('orders')
+          .join(builder.table('in'), String, (_order, row) => row, {
+            otherPartitioner: () => declared,
+          })
+          .toStream()
+          .to('out'),
+      )
+    await cluster.start(join(partition))
+    assert.deepEqual(await cluster.read('out', 1), ['o=x'])
+    assert.doesNotMatch(cluster.log.join(), /murmur2/)
+
+    const streams = await cluster.start(join(1 - partition), { applicationId: 'wrong' })
+    await assert.rejects(streams.stopped(), /The key 'a' at offset 0 .* never meet/)
+  },
+)
+
 simulated('an input whose keys get another schema id stops the application', async (cluster) => {
   const registry = new SimulatedRegistry(cluster)
   const run = async (schema: typeof v1) => {

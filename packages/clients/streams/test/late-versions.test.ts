@@ -43,3 +43,67 @@ for (const [name, step] of Object.entries(STEPS))
     prices.pipeInput('tea', null, 300)
     assert.equal(out.readKeyValuesToList().length, 1)
   })
+
+// Each result is the current one, although its timestamp may be that of the other, older table.
+const RESULT = { store: 'result', historyRetentionMs: 1000 }
+type Change = readonly [topic: string, key: string, value: string | null, timestampMs: number]
+const FALLING: Record<string, { byKey?: true; changes: Change[]; last: string | null }> = {
+  'the right row changes at a time before that of the left': {
+    changes: [
+      ['right', 'r', 'old', 0],
+      ['left', 'l', 'r', 100],
+      ['right', 'r', 'new', 50],
+    ],
+    last: 'r new',
+  },
+  'it does so before the history begins': {
+    changes: [
+      ['right', 'r', 'old', 0],
+      ['left', 'l', 'r', 100],
+      ['left', 'other', 'r', 5000],
+      ['right', 'r', 'new', 200],
+    ],
+    last: 'r new',
+  },
+  'the left row is deleted at a time before that of the right': {
+    changes: [
+      ['right', 'r', 'old', 100],
+      ['left', 'l', 'r', 0],
+      ['left', 'l', null, 50],
+    ],
+    last: null,
+  },
+  'the left row returns at a time before its deletion': {
+    changes: [
+      ['left', 'l', 'r', 0],
+      ['left', 'l', null, 100],
+      ['left', 'l', 'r', 50],
+    ],
+    last: 'r null',
+  },
+  'a row of a versioned table changes at a time before the deletion of its partner': {
+    byKey: true,
+    changes: [
+      ['right', 'l', 'old', 0],
+      ['left', 'l', 'old', 0],
+      ['right', 'l', null, 100],
+      ['left', 'l', 'new', 50],
+    ],
+    last: 'new null',
+  },
+}
+
+for (const [name, { byKey, changes, last }] of Object.entries(FALLING))
+  test(`the versioned store of a join has the last result if ${name}`, () => {
+    const topology = buildTopology((builder) => {
+      const table = (topic: string): Table =>
+        builder.table(topic, { store: topic, ...(byKey && { historyRetentionMs: 1000 }) })
+      const joiner = (one: string, other: string | null): string => `${one} ${other}`
+      if (byKey) table('left').leftJoin(table('right'), joiner, RESULT)
+      else table('left').leftJoin(table('right'), (value) => value, joiner, RESULT)
+    })
+    using driver = new TopologyTestDriver(topology, {}, 0, { joinsAsOnCluster: true })
+    for (const [topic, key, value, timestampMs] of changes)
+      driver.createInputTopic(topic).pipeInput(key, value, timestampMs)
+    assert.equal(driver.getVersionedKeyValueStore('result').get('l')?.value ?? null, last)
+  })

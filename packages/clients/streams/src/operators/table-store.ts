@@ -3,14 +3,10 @@ import type { OperatorContext, RecordContext } from '../processor/processor.ts'
 import { NO_HEADERS } from '../processor/record.ts'
 import type { StreamRecord } from '../processor/record.ts'
 import type { Change } from '../serdes/change.ts'
+import type { Versions } from '../state/kinds/versioned-store.ts'
 import type { Cached } from '../state/store-builder.ts'
 import { PUT_IS_EXPIRED, PUT_IS_LATEST } from '../state/store.ts'
-import type {
-  KeyValueStore,
-  ValueAndTimestamp,
-  ValueTimestampHeaders,
-  VersionedKeyValueStore,
-} from '../state/store.ts'
+import type { KeyValueStore, ValueAndTimestamp, ValueTimestampHeaders } from '../state/store.ts'
 import { derived } from './operator.ts'
 import { PassingChanges } from './passing-changes.ts'
 
@@ -38,6 +34,11 @@ export interface TableStore {
   readonly inMemory?: boolean | undefined
   /** Set for a versioned store. */
   readonly historyRetentionMs?: number | undefined
+  /**
+   * Whether each row that is put is the current one, as the results of a join of latest rows are.
+   * Their timestamps can fall, because they come from two tables.
+   */
+  readonly isNeverLate?: boolean | undefined
 }
 
 /** What the operators downstream need from a table. It is settled when the topology is built. */
@@ -157,7 +158,7 @@ export function forwardFlushed<K>(
 
 export function openWriter(
   context: OperatorContext,
-  { name, historyRetentionMs }: TableStore,
+  { name, historyRetentionMs, isNeverLate = false }: TableStore,
   demand: Demand,
 ): TableWriter {
   const forwardChange = changeForwarder(context, name, demand)
@@ -173,11 +174,13 @@ export function openWriter(
   }
 
   if (historyRetentionMs !== undefined) {
-    const versions = context.getStateStore<VersionedKeyValueStore<unknown, unknown>>(name)
+    const versions = context.getStateStore<Versions<unknown, unknown>>(name)
+    const raisesTimes = isNeverLate && context.runsOnCluster
     return {
       needsOldValue: demand.oldValues,
       get: (key) => versions.get(key),
-      put(record, value, oldValue, timestamp) {
+      put(record, value, oldValue, givenMs) {
+        const timestamp = raisesTimes ? versions.firstCurrentMs(record.key, givenMs) : givenMs
         const validTo = versions.put(record.key, value, timestamp)
         if (validTo !== PUT_IS_EXPIRED)
           forward(record, value, oldValue, timestamp, validTo === PUT_IS_LATEST)

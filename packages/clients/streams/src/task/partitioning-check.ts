@@ -69,8 +69,9 @@ export class PartitioningCheck {
       .flatMap((node) => {
         if (node.kind !== 'sink' || typeof node.topic !== 'string') return []
         const isJoined = node.topic !== queue.topic && joined.includes(node.topic)
-        const hashesKeys = node.partitioner === undefined && !isWindowedSerde(node.key)
-        const mustAgree = node.isInternal === true && isJoined && hashesKeys
+        const goesByKey = node.partitioner === undefined || node.partitioner.isByKey === true
+        const mustAgree =
+          node.isInternal === true && isJoined && goesByKey && !isWindowedSerde(node.key)
         return mustAgree ? { ...node, topic: node.topic } : []
       })
   }
@@ -87,6 +88,8 @@ export class PartitioningCheck {
     if (this.#hasSchemas) this.#compareSchemas(bytes, raw, key)
     if (isSample) this.#compareOrder(bytes, raw, key)
     if (!isSample || this.#isHashed(bytes)) return
+    // The key has just been compared with the partitioner that a join has declared.
+    if (this.#sinks.some(({ partitioner }) => partitioner !== undefined)) return
     this.#report(
       'hash',
       false,
@@ -121,24 +124,26 @@ export class PartitioningCheck {
   }
 
   #compareWithSink(sink: SinkNode & { topic: string }, raw: RawRecord, key: unknown): void {
-    const { topic } = sink
-    const headers: RecordHeader[] = []
-    let bytes: Buffer | null
-    try {
-      bytes = toTopicBytes(sink.key, key, { topic, isKey: true, headers, isInternal: true })
-    } catch {
-      // The sink cannot write this key either, so it has no partner.
-      return
-    }
-    if (bytes === null || this.#isHashed(bytes)) return
+    // If the sink cannot write this key, it has no partner.
+    const partition = unlessThrown(() => this.#partitionIn(sink, key))
+    if (partition === undefined || partition === this.#queue.partition) return
     this.#report(
       'join',
       true,
-      `${this.#describe(raw, key)} is joined with ${topic}, where that key is in partition ` +
-        `${partitionForKey(bytes, this.#partitionCount)}, so the two never meet. The topics ` +
+      `${this.#describe(raw, key)} is joined with ${sink.topic}, where that key is in partition ` +
+        `${partition}, so the two never meet. The topics ` +
         "differ in their hash or in the key's bytes, such as its schema id. Add repartition() " +
         'to this input, or give the join the partitioner of its producer',
     )
+  }
+
+  #partitionIn(sink: SinkNode & { topic: string }, key: unknown): number | undefined {
+    const [{ topic }, count] = [sink, this.#partitionCount]
+    const chosen = sink.partitioner?.(topic, key, null, count, this.#queue.partition)
+    if (typeof chosen === 'number') return chosen
+    const headers: RecordHeader[] = []
+    const bytes = toTopicBytes(sink.key, key, { topic, isKey: true, headers, isInternal: true })
+    return bytes === null ? undefined : partitionForKey(bytes, count)
   }
 
   #compareSchemas(bytes: Buffer, raw: RawRecord, key: unknown): void {

@@ -75,7 +75,8 @@ export interface SinkNode {
   readonly topic: string | TopicNameExtractor
   readonly key: Serde<unknown>
   readonly value: Serde<unknown>
-  readonly partitioner: StreamPartitioner | undefined
+  /** With `isByKey` it ignores the value, and says how the inputs of a join are partitioned. */
+  readonly partitioner: (StreamPartitioner & { readonly isByKey?: boolean }) | undefined
   /** Whether it writes a repartition topic. */
   readonly isInternal?: boolean
 }

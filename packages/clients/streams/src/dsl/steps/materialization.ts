@@ -57,8 +57,11 @@ export function storeOptions(options: AnyMaterialized, settings: DslSettings) {
   }
 }
 
-export function keyValueStore(name: string, options: AnyMaterialized): DeferredStore & TableStore {
-  const { historyRetentionMs } = options
+export function keyValueStore(
+  name: string,
+  options: AnyMaterialized & Pick<TableStore, 'isNeverLate'>,
+): DeferredStore & TableStore {
+  const { historyRetentionMs, isNeverLate } = options
   if (historyRetentionMs !== undefined) {
     wholeNumber('historyRetentionMs', historyRetentionMs)
     if (options.store === undefined)
@@ -67,6 +70,7 @@ export function keyValueStore(name: string, options: AnyMaterialized): DeferredS
   return {
     name,
     historyRetentionMs,
+    isNeverLate,
     resolve(settings) {
       const common = storeOptions(options, settings)
       if (historyRetentionMs !== undefined)

@@ -10,7 +10,7 @@ import { storeView } from '../../operators/table-store.ts'
 import { Serdes } from '../../serdes/serdes.ts'
 import { Stores } from '../../state/stores.ts'
 import type { DeferredStore } from '../../topology/blueprint.ts'
-import type { StreamPartitioner } from '../../topology/plan.ts'
+import type { SinkNode, StreamPartitioner } from '../../topology/plan.ts'
 import type { KeyPartitioner, TableJoined } from '../api/options.ts'
 import { reachable } from '../graph/graph.ts'
 import type { Names } from '../graph/names.ts'
@@ -29,8 +29,14 @@ export function joinOnKey(
 ): Table {
   const { graph } = left
   const key = options.key ?? left.key
+  // A table without versions takes a late record as its row.
+  const isNeverLate = left.isVersioned && right.isVersioned
   const store = isMaterialized(options)
-    ? keyValueStore(graph.names.store('KTABLE-MERGE', options.store), { ...options, key })
+    ? keyValueStore(graph.names.store('KTABLE-MERGE', options.store), {
+        ...options,
+        key,
+        isNeverLate,
+      })
     : undefined
   const name = graph.names.numbered('KTABLE-MERGE', options.name)
   const leftName = graph.names.numbered('KTABLE-JOINTHIS', options.name, '-join-this')
@@ -173,6 +179,7 @@ export function joinOnForeignKey(
     {
       ...options,
       key: options.key ?? left.key,
+      isNeverLate: true,
     },
   )
 }
@@ -202,12 +209,11 @@ function foreignKeyNames(names: Names, given: string | undefined) {
   }
 }
 
-function byKey(partitioner: KeyPartitioner<unknown> | undefined): StreamPartitioner | undefined {
-  return (
-    partitioner &&
-    ((topic, key, _value, partitionCount) =>
-      key === null ? undefined : partitioner(topic, key, partitionCount))
-  )
+function byKey(partitioner: KeyPartitioner<unknown> | undefined): SinkNode['partitioner'] {
+  if (partitioner === undefined) return undefined
+  const ofRecord: StreamPartitioner = (topic, key, _value, partitionCount) =>
+    key === null ? undefined : partitioner(topic, key, partitionCount)
+  return Object.assign(ofRecord, { isByKey: true })
 }
 
 const toSubscriber: StreamPartitioner = (_topic, _key, response) => {

@@ -1,6 +1,7 @@
 import type { Optimization } from '../../config/dsl-keys.ts'
 import { TopologyError } from '../../errors.ts'
 import { storeView } from '../../operators/table-store.ts'
+import type { TableStore } from '../../operators/table-store.ts'
 import { tableSource } from '../../operators/tables.ts'
 import type { ProcessorSupplier } from '../../processor/processor.ts'
 import type { StoreBuilder } from '../../state/store-builder.ts'
@@ -22,7 +23,7 @@ export function tableOfRecords(
   parent: Step,
   name: string,
   storeName: string,
-  options: AnyMaterialized & Pick<Consumed, 'timestampExtractor'>,
+  options: AnyMaterialized & Pick<Consumed, 'timestampExtractor'> & Pick<TableStore, 'isNeverLate'>,
   topic?: string,
 ): Table {
   const store = keyValueStore(storeName, options)

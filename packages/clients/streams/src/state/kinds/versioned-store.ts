@@ -97,6 +97,15 @@ export class Versions<K, V> implements VersionedKeyValueStore<K, V>, OpenStore<V
     return this.put(key, null, timestamp) === PUT_IS_EXPIRED ? null : known
   }
 
+  /** The first time from `timestamp` on at which a put becomes the latest version of the key. */
+  firstCurrentMs(key: K, timestamp: number): number {
+    const bytes = this.#keys.write(key)
+    const [latest, fromMs] = [this.#latest.get(bytes), Math.max(timestamp, this.#oldestMs)]
+    return latest === null
+      ? this.#deletedAtMs(bytes, fromMs)
+      : Math.max(fromMs, timestampOf(latest))
+  }
+
   restore(key: Buffer, value: Buffer | null, timestamp: number): void {
     this.#keys.noteSchema(key)
     this.#values.noteSchema(value)
@@ -116,9 +125,14 @@ export class Versions<K, V> implements VersionedKeyValueStore<K, V>, OpenStore<V
     const latest = this.#latest.get(key)
     if (latest !== null)
       return this.#context.log(key, latest.subarray(VALUE_AT), timestampOf(latest), NO_HEADERS)
-    let deletedAtMs = lateMs
-    for (const row of this.#replacedAfter(key, lateMs)) deletedAtMs = this.#layout.timeOf(row.key)
-    this.#context.log(key, null, deletedAtMs, NO_HEADERS)
+    this.#context.log(key, null, this.#deletedAtMs(key, lateMs), NO_HEADERS)
+  }
+
+  /** For a key without a latest version: the time of its last deletion, but at least `fromMs`. */
+  #deletedAtMs(key: Buffer, fromMs: number): number {
+    let deletedAtMs = fromMs
+    for (const row of this.#replacedAfter(key, fromMs)) deletedAtMs = this.#layout.timeOf(row.key)
+    return deletedAtMs
   }
 
   #insert(key: Buffer, value: Buffer | null, timestamp: number): number {

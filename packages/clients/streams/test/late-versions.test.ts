@@ -107,3 +107,18 @@ for (const [name, { byKey, changes, last }] of Object.entries(FALLING))
       driver.createInputTopic(topic).pipeInput(key, value, timestampMs)
     assert.equal(driver.getVersionedKeyValueStore('result').get('l')?.value ?? null, last)
   })
+
+test('the versioned store of a join of tables without versions takes a late record as late', () => {
+  const topology = buildTopology((builder) =>
+    builder.table('left').join(builder.table('right'), pair, RESULT),
+  )
+  using driver = new TopologyTestDriver(topology, {}, 0, { joinsAsOnCluster: true })
+  const [left, store] = [
+    driver.createInputTopic('left'),
+    driver.getVersionedKeyValueStore('result'),
+  ]
+  driver.createInputTopic('right').pipeInput('k', 'r', 0)
+  left.pipeInput('k', 'new', 100)
+  left.pipeInput('k', 'late', 50)
+  assert.deepEqual([store.get('k')?.value, store.get('k', 50)?.value], ['new r', 'late r'])
+})

@@ -12,6 +12,8 @@ import type { Server, Stage } from './stage.ts'
 
 /** A job waits for much of its time. */
 const JOBS_AT_ONCE = 3
+/** Large jobs do not: they share the cores, so each is that much slower than alone. */
+const PATIENCE_MS = JOBS_AT_ONCE * 120_000
 /** Each has a window behind a join. Together they have all modes and numbers of servers. */
 const SHORT_SEEDS = [43, 66, 31, 97, 92]
 
@@ -73,7 +75,7 @@ async function runJob(
     resources.use(new ServerProcess(node, job, await freePort())),
   )
   try {
-    const stage = { world: createNodeWorld(), kafka, servers, patienceMs: 120_000, print }
+    const stage = { world: createNodeWorld(), kafka, servers, patienceMs: PATIENCE_MS, print }
     await new Play(job, stage).run(expected)
   } catch (cause) {
     const logs = servers.map((server) => server.output.slice(-1500))

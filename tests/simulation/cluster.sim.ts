@@ -22,6 +22,8 @@ const FAULTS = 12
  * within this time.
  */
 const RECOVERY_MS = 30_000
+/** The default `transaction.timeout.ms`. A killed service leaves its transaction open for so long. */
+const TRANSACTION_TIMEOUT_MS = 60_000
 /** Clocks are up to 5 % fast or slow. */
 const MAX_DRIFT = 0.05
 const AUDITED: readonly Topic[] = ['ledger', 'transfers', 'copies', 'dlq.ledger']
@@ -119,8 +121,8 @@ export async function runCluster(
   if (variant?.quieten !== undefined) {
     await recover(cluster, clients, recoveryMs, isWorkloadTopic)
     await variant.quieten()
-  }
-  await recover(cluster, clients, recoveryMs)
+    await recover(cluster, clients, recoveryMs + TRANSACTION_TIMEOUT_MS)
+  } else await recover(cluster, clients, recoveryMs)
 
   cluster.checkEqual()
   const contents = new Map(

@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { decodeEvent, encodeEvent, METADATA_TOPIC } from '@samsa/log/tier'
+import { buildBatch } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
+import { produce } from '../sim-cluster.ts'
 import { TieredCluster } from './tiered-cluster.ts'
 
 test('a new follower copies only the local part, and gets the epochs and producers of the rest', async () => {
@@ -85,19 +88,53 @@ test('after an unclean election no replica serves the remote records of the lost
   for (const id of [1, 2]) assert.equal(await cluster.marks(id), 'a'.repeat(7) + 'b'.repeat(15))
 })
 
-test('a former leader deletes the objects that it wrote after its successor had cleaned up', async () => {
-  const cluster = await TieredCluster.with([1, 2])
-  await cluster.reassign('t', [2, 1])
-  cluster.bucket.latencyMs = 30_000
+for (const crashes of [false, true])
+  test(`a former leader deletes the objects that it wrote after its successor had cleaned up${crashes ? ', even if it crashes first' : ''}`, async () => {
+    const cluster = await TieredCluster.with([1, 2])
+    await cluster.reassign('t', [2, 1])
+    cluster.bucket.latencyMs = 30_000
+    await cluster.append(6)
+    await cluster.timeUntil(() => (cluster.topicMetric('remotecopyrequests_total') ?? 0) > 0)
+    cluster.bucket.latencyMs = 10
+    await cluster.admin((admin) => admin.electLeaders('PREFERRED', [{ topic: 't', partition: 0 }]))
+    await cluster.timeUntil(() => cluster.log(2).localLogStartOffset === 5)
+    const ofSuccessor = [...cluster.bucket.objects.keys()]
+    await cluster.timeUntil(() => cluster.bucket.objects.size > ofSuccessor.length)
+    if (crashes) {
+      cluster.nodes.machine(1).kill()
+      await cluster.restart(1)
+    }
+    await cluster.run(120_000)
+    assert.deepEqual([...cluster.bucket.objects.keys()], ofSuccessor)
+  })
+
+test('a restart keeps a copy that was given up, announced again and then finished', async () => {
+  const cluster = await TieredCluster.with([1])
   await cluster.append(6)
-  await cluster.timeUntil(() => (cluster.topicMetric('remotecopyrequests_total') ?? 0) > 0)
-  cluster.bucket.latencyMs = 10
-  await cluster.admin((admin) => admin.electLeaders('PREFERRED', [{ topic: 't', partition: 0 }]))
-  await cluster.timeUntil(() => cluster.log(2).localLogStartOffset === 5)
-  const ofSuccessor = [...cluster.bucket.objects.keys()]
-  await cluster.timeUntil(() => cluster.bucket.objects.size > ofSuccessor.length)
-  await cluster.run(120_000)
-  assert.deepEqual([...cluster.bucket.objects.keys()], ofSuccessor)
+  await cluster.timeUntil(() => cluster.log().localLogStartOffset === 5)
+  const added = await cluster.use(async (kafka) => {
+    const consumer = kafka.consumer()
+    consumer.assign([{ topic: METADATA_TOPIC, partition: 0, offset: 0 }])
+    const [first] = await consumer.poll({ timeoutMs: 5000 })
+    return decodeEvent(first!.value!)
+  })
+  assert.ok(added?.kind === 'add')
+  const update = { kind: 'update', partition: added.partition, id: added.segment.id } as const
+  const steps = ['deleting', 'deleted', 'add', 'deleting', 'deleted', 'add', 'copied'] as const
+  const records = steps.map((state) => ({
+    timestamp: 0,
+    key: null,
+    value: encodeEvent(state === 'add' ? added : { ...update, state }, 1, 0),
+  }))
+  const leaderId = cluster.replica(1, METADATA_TOPIC).registration.leader
+  const { errorCode } = await cluster.nodes.client((connect) =>
+    produce(connect(leaderId), METADATA_TOPIC, 0, buildBatch({}, records)),
+  )
+  assert.equal(errorCode, 0)
+  await cluster.stop(1)
+  await cluster.restart(1)
+  await cluster.run(5000)
+  assert.deepEqual([cluster.stored(), await cluster.marks()], [[0], 'aaaaaa'])
 })
 
 test('lost epochs and snapshots are restored, and a damaged segment is not copied', async () => {

@@ -1,7 +1,7 @@
 import type { TopicImage } from '@samsa/metadata'
 import { apis, buildBatch } from '@samsa/protocol'
 import { encodeEvent, METADATA_TOPIC, metadataPartitionOf, RemoteSegments } from '@samsa/log/tier'
-import type { PartitionId, SegmentEvent } from '@samsa/log/tier'
+import type { PartitionId, RemoteSegment, SegmentEvent } from '@samsa/log/tier'
 import { accepted, BrokerCalls } from './broker-calls.ts'
 import { MetadataReader } from './metadata-reader.ts'
 import type { ReaderDependencies } from './metadata-reader.ts'
@@ -24,6 +24,8 @@ export class MetadataTopic {
   readonly #changed: (partition: PartitionId | undefined) => void
   readonly #calls: BrokerCalls
   readonly #segments = new Map<string, RemoteSegments>()
+  /** By `keyOf`. Only the last counts, since each start reads all events again. */
+  readonly #abandoned = new Map<string, [RemoteSegment, PartitionId]>()
   /** Publishers that wait for their records to be read. */
   readonly #waiting = new Set<() => void>()
   #reader: MetadataReader | undefined
@@ -94,6 +96,19 @@ export class MetadataTopic {
   /** The partitions that have segments, whether or not they still exist. */
   partitions(): PartitionId[] {
     return Array.from(this.#segments.values(), ({ partition }) => partition)
+  }
+
+  /**
+   * Yields once, for each loaded partition, the last copy of this broker that was given up before it
+   * started. Its earlier process may have written objects after another leader had deleted them.
+   */
+  *takeAbandoned(): Generator<[RemoteSegment, PartitionId]> {
+    for (const [key, [segment, partition]] of this.#abandoned) {
+      const state = this.segmentsOf(partition)?.stateOf(segment.id)
+      if (state !== undefined) this.#abandoned.delete(key)
+      // An announcement that is written twice can bring a copy back.
+      if (state === 'deleting' || state === 'deleted') yield [segment, partition]
+    }
   }
 
   /**
@@ -208,10 +223,20 @@ export class MetadataTopic {
   readonly #read = (event: SegmentEvent): void => {
     const key = keyOf(event.partition)
     const segments = this.#segments.get(key) ?? new RemoteSegments(event.partition)
+    this.#noteIfAbandoned(event, segments)
     segments.apply(event)
     if (segments.count === 0) this.#segments.delete(key)
     else this.#segments.set(key, segments)
     this.#changed(event.partition)
+  }
+
+  #noteIfAbandoned(event: SegmentEvent, segments: RemoteSegments): void {
+    if (event.kind !== 'update' || event.state !== 'deleting') return
+    const { id, partition } = event
+    if (segments.stateOf(id) !== 'copying' || this.segmentsOf(partition) !== undefined) return
+    const segment = segments.inState('copying').find((copy) => copy.id === id)
+    if (segment?.brokerId === this.#dependencies.config.static.nodeId)
+      this.#abandoned.set(keyOf(partition), [segment, partition])
   }
 
   readonly #advanced = (hasLoaded: boolean): void => {

@@ -29,6 +29,7 @@ export class Purge {
 
   async run(): Promise<void> {
     const { topic, purging, leftovers } = this.#tier
+    for (const [segment, partition] of topic.takeAbandoned()) leftovers.set(segment, partition)
     for (const [segment, partition] of leftovers) {
       await deleteObjects(this.#tier, partition, segment)
       leftovers.delete(segment)

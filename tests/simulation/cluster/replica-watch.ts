@@ -22,6 +22,8 @@ interface History {
    * committed records since the last check.
    */
   readonly logs: Map<PartitionLog, number>
+  /** The highest log start offset that a replica has had. */
+  startOffset: number
   /** By leader epoch. */
   readonly leaders: Map<number, number>
 }
@@ -74,9 +76,12 @@ export class ReplicaWatch {
     if (isReadable && !this.#isCleaned(log)) this.#compare(nodeId, name, log, history)
     history.logs.set(log, nodeId)
     history.endOffset = Math.max(history.endOffset, highWatermark)
+    history.startOffset = Math.max(history.startOffset, logStartOffset)
     const { last } = history
+    // A crash can take a tiered log's start back to records that have expired, without their epochs.
+    const goneBefore = Math.min(history.startOffset, log.localLogStartOffset)
     const diverges =
-      last.endOffset > logStartOffset &&
+      last.endOffset > Math.max(logStartOffset, goneBefore) &&
       divergingEpoch(log, last.endOffset, last.epoch) !== undefined
     if (logEndOffset >= history.endOffset && !diverges) return
     // The controller may elect any member of the ISR or the ELR at any time (KIP-966).
@@ -130,6 +135,7 @@ export class ReplicaWatch {
       endOffset: 0,
       last: { epoch: -1, endOffset: 0 },
       logs: new Map(),
+      startOffset: 0,
       leaders: new Map(),
     })
   }

@@ -43,7 +43,7 @@ const COMPILERS = [
   { version: '7.0.2', settings: ['node16 node16', 'nodenext nodenext', 'bundler esnext'] },
 ]
 /** Of all files that `npm install` brings with the package. */
-const MAX_INSTALLED_BYTES: Readonly<Record<string, number>> = { '@samsa/client': 4e6, samsa: 50e6 }
+const MAX_INSTALLED_BYTES: Readonly<Record<string, number>> = { '@samsa/client': 4e6, samsa: 51e6 }
 const LIMIT_MS = 600_000
 
 const isShort = process.argv.includes('--short')

@@ -43,7 +43,7 @@ const COMPILERS = [
   { version: '7.0.2', settings: ['node16 node16', 'nodenext nodenext', 'bundler esnext'] },
 ]
 /** Of all files that `npm install` brings with the package. */
-const MAX_INSTALLED_BYTES: Readonly<Record<string, number>> = { '@samsa/client': 4e6, samsa: 51e6 }
+const MAX_INSTALLED_BYTES: Readonly<Record<string, number>> = { '@samsa/client': 4e6, samsa: 50e6 }
 const LIMIT_MS = 600_000
 
 const isShort = process.argv.includes('--short')
@@ -205,6 +205,7 @@ function checkTogether(nodes: readonly string[]): void {
   run(project, process.execPath, 'connect.mts')
   cpSync(`${root}scripts/pack/streams-program.ts`, join(project, 'streams.mts'))
   run(project, process.execPath, 'streams.mts')
+  run(project, process.execPath, 'node_modules/.bin/samsa', 'streams', 'draw', 'streams.mts')
 }
 
 /** The installed platform and the installed client, each alone in its project. */

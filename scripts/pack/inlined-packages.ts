@@ -1,4 +1,4 @@
-// Third-party packages that are bundled, because the client uses a tenth of their installed size.
+// Third-party packages that are bundled, because we use a tenth of their installed size, or less.
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -6,7 +6,12 @@ import type { Plugin } from 'rolldown'
 
 import { root } from '../command.ts'
 
-export const INLINED: ReadonlySet<string> = new Set(['jks-js', 'node-forge', 'properties-file'])
+export const INLINED: ReadonlySet<string> = new Set([
+  '@dagrejs/dagre',
+  'jks-js',
+  'node-forge',
+  'properties-file',
+])
 
 /** The readers of JKS and PKCS12 have a file of their own, which only their users load. */
 export const KEYSTORES = { entry: `${root}scripts/pack/keystores.cjs`, file: './keystores.js' }

@@ -95,6 +95,7 @@ const row = (name: string, title: string, records: number, run: Workload): Row<S
     const count = session.options.quick ? records / 4 : records
     const runOn = async (topic: string): Promise<Measures> => {
       await session.createTopic(topic, PARTITIONS)
+      await session.awaitLogs(topic, PARTITIONS)
       const measures = await run(session, topic, count)
       await session.deleteTopic(topic, 700)
       return measures

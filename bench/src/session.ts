@@ -18,6 +18,11 @@ export interface Cost {
   cpuSeconds: number
 }
 
+interface LogEnd {
+  errorCode: number
+  offset: bigint | number
+}
+
 export const INITIAL_DELAY_MS = 100
 export const OFFSETS_PARTITIONS = 3
 
@@ -157,7 +162,25 @@ export class Session {
     if (held !== count) throw new Error(`${topic} has ${held} records instead of ${count}`)
   }
 
+  /**
+   * Waits until the one node serves each partition. Apache Kafka names a leader before that has
+   * opened its log, and prepared requests are not sent again.
+   */
+  async awaitLogs(topic: string, partitions: number): Promise<void> {
+    for (let attempt = 0; attempt < 3000; attempt++) {
+      const ends = await this.#listEnds(topic, partitions)
+      if (ends.filter(({ errorCode }) => errorCode === 0).length === partitions) return
+      await sleep(5)
+    }
+    throw new Error(`${topic} has partitions that are not served`)
+  }
+
   async recordsIn(topic: string, partitions: number): Promise<number> {
+    const ends = await this.#listEnds(topic, partitions)
+    return ends.reduce((sum, { offset }) => sum + Number(offset), 0)
+  }
+
+  async #listEnds(topic: string, partitions: number): Promise<LogEnd[]> {
     const asked = Array.from({ length: partitions }, (_, partitionIndex) => ({
       partitionIndex,
       timestamp: -1,
@@ -167,8 +190,8 @@ export class Session {
       topics: [{ name: topic, partitions: asked }],
     })
     if (typeof response === 'string') throw new Error(`ListOffsets: ${response}`)
-    const [found] = response['topics'] as { partitions: { offset: bigint | number }[] }[]
-    return found?.partitions.reduce((sum, partition) => sum + Number(partition.offset), 0) ?? 0
+    const [found] = response['topics'] as { partitions: LogEnd[] }[]
+    return found?.partitions ?? []
   }
 
   async deleteTopic(name: string, settleMs = 1500): Promise<void> {

@@ -13,7 +13,14 @@ import { sumOf } from '@samsa/stdx'
 import { repositoryDir } from '../../tests/harness/artifacts.ts'
 import { sleep } from '../../tests/harness/children.ts'
 import { drawCharts } from './charts.ts'
-import { describeStatus, hasChanges, measuredCommit, publish, readResults } from './publication.ts'
+import {
+  describeStatus,
+  hasChanges,
+  isCurrent,
+  measuredCommit,
+  publish,
+  readResults,
+} from './publication.ts'
 import { readQuotingPages, withFigures } from './quotes.ts'
 import { isDue, withOutput } from './results.ts'
 import type { Section } from './results.ts'
@@ -46,7 +53,7 @@ async function runAll(): Promise<number> {
   const chosen = RUNS.filter(({ name }) => positionals.length === 0 || positionals.includes(name))
   const failed: string[] = []
   for (const run of chosen) {
-    if (!values.smoke && !values.again && !isDue(run, sections, commit)) continue
+    if (!values.smoke && !values.again && !isDue(run, sections, isCurrent)) continue
     console.log(`\n== ${run.name}`)
     const startMs = performance.now()
     try {

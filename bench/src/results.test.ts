@@ -13,6 +13,7 @@ import { RUNS } from './runs.ts'
 const REFRESH = 'Run npm run bench -- --refresh'
 const runs = ['a.ts', 'b.ts --hot'].map((command) => ({ name: '', command, minutes: 1, smoke: '' }))
 const stamp = (command: string, commit: string) => ({ command, commit, date: '2026-01-02' })
+const isNew = (commit: string): boolean => commit === 'new'
 const table = (title: string, cell: string): string =>
   `## ${title}\n\n| measure | Kafka 4 | Samsa |\n|---|---|---|\n| MB/s | 7 | ${cell} |\n\n`
 const earlier = withOutput(
@@ -23,7 +24,7 @@ const earlier = withOutput(
 
 test('a run replaces all its sections, and the others are marked and stay due', () => {
   const sections = withOutput(earlier, table('Writes', '5'), stamp('a.ts', 'new'))
-  const page = formatResults(sections, runs, 'new')
+  const page = formatResults(sections, runs, isNew)
   assert.deepEqual(page.match(/^## .*|.* at \w+, .*/gm), [
     '## Writes',
     '`node a.ts` at new, 2026-01-02.',
@@ -32,7 +33,7 @@ test('a run replaces all its sections, and the others are marked and stay due', 
   ])
   assert.deepEqual(parseResults(page), sections.toReversed())
   assert.deepEqual(
-    runs.map((run) => isDue(run, sections, 'new')),
+    runs.map((run) => isDue(run, sections, isNew)),
     [false, true],
   )
 })

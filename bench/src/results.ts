@@ -39,16 +39,16 @@ export function parseResults(page: string): Section[] {
   })
 }
 
-/** Follows the order of the runs, and marks the sections that are not from `current`. */
+/** Follows the order of the runs, and marks the sections whose commit is not current. */
 export function formatResults(
   sections: readonly Section[],
   runs: readonly Run[],
-  current: string,
+  isCurrent: (commit: string) => boolean,
 ): string {
   const texts = runs
     .flatMap((run) => sections.filter(({ command }) => command === run.command))
     .map(({ title, command, commit, date, body }) => {
-      const stamp = `${commit === current ? '' : EARLIER}\`node ${command}\` at ${commit}, ${date}.`
+      const stamp = `${isCurrent(commit) ? '' : EARLIER}\`node ${command}\` at ${commit}, ${date}.`
       const chart = hasChart({ body }) ? `![${title}](charts/${toSlug(title)}.svg)\n\n` : ''
       return `## ${title}\n\n${stamp}\n\n${chart}${body}\n`
     })
@@ -66,8 +66,12 @@ export function withOutput(sections: readonly Section[], output: string, stamp: 
   return [...sections.filter(({ command }) => command !== stamp.command), ...measured]
 }
 
-export function isDue(run: Run, sections: readonly Section[], current: string): boolean {
-  return !sections.some(({ command, commit }) => command === run.command && commit === current)
+export function isDue(
+  run: Run,
+  sections: readonly Section[],
+  isCurrent: (commit: string) => boolean,
+): boolean {
+  return !sections.some(({ command, commit }) => command === run.command && isCurrent(commit))
 }
 
 /** The cells of a section's table, beginning with its head. */

@@ -31,7 +31,12 @@ await using kafka = new Kafka({ bootstrapServers: bootstrap })
 await using producer = kafka.producer()
 await using admin = kafka.admin()
 await admin.createTopics([{ name: 'jobs', partitions: 1 }])
-await node.run('delays', 'enable', 'jobs', '-b', bootstrap)
+await switchDelays('enable')
+
+async function switchDelays(verb: 'enable' | 'disable', ...flags: string[]): Promise<void> {
+  const { code, stderr } = await node.run('delays', verb, 'jobs', ...flags, '-b', bootstrap)
+  if (code !== 0) throw new Error(stderr)
+}
 
 async function fill(count: number, delayMs: () => number): Promise<void> {
   const record = () => ({
@@ -86,13 +91,13 @@ const late = await receive(2000)
 measures['200 due records a second: late by, p50 ms'] = late[1000] ?? NaN
 measures['200 due records a second: late by, p99 ms'] = late[1980] ?? NaN
 
-await node.run('delays', 'disable', 'jobs', '-b', bootstrap)
+await switchDelays('disable')
 await eventually('the scheduler has stopped', async () =>
   Number.isNaN(await metric('waiting_records')) ? undefined : 'it runs',
 )
 await fill(BURST, () => Math.random() * 3000)
 await sleep(3000)
-await node.run('delays', 'enable', 'jobs', '-b', bootstrap)
+await switchDelays('enable', '--deliver-existing')
 const [startMs, cpuBefore] = [performance.now(), readUsage(node.pid).cpuSeconds]
 const first = (await receive(1)).length
 const [firstMs, cpuAtFirst] = [performance.now(), readUsage(node.pid).cpuSeconds]

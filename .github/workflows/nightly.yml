@@ -52,13 +52,8 @@ jobs:
         if: startsWith(matrix.job, 'suites-')
         run: |
           apt-get update -qq
-          apt-get install -y -qq openjdk-17-jdk-headless maven python3-venv iproute2 nftables
-      - uses: actions/setup-go@v6
-        if: startsWith(matrix.job, 'suites-')
-        with:
-          go-version: stable
-          cache: false
-      - uses: mamba-org/setup-micromamba@v2
+          apt-get install -y -qq iproute2 nftables
+      - uses: ./.github/actions/toolchains
         if: startsWith(matrix.job, 'suites-')
       # A suite that lacks a checkout or a program fails, unless tests/exclusions.ts excuses it.
       - run: npm run nightly -- "$JOB"

@@ -49,8 +49,8 @@ const fetched = async (
   const dir = join(releaseCache(), folder)
   using _lock = await lockCached(dir)
   if (existsSync(dir) && readdirSync(dir).some((name) => jar.test(name))) return dir
-  await debianProgram('javac', 'default-jdk-headless')
-  await debianProgram('mvn', 'maven')
+  if (!(await onPath('javac')) || !(await onPath('mvn')))
+    throw new Error('This suite needs a JDK of Java 25, and Maven. Put both on the PATH.')
   const file = join(programsDir, 'java', pom)
   const args = [
     `-Dkafka.version=${version}`,
@@ -248,7 +248,7 @@ export const python = (): Promise<string> =>
 
 /**
  * A Python in its own virtual environment with these packages. An installation that was interrupted
- * begins again.
+ * begins again. `.python-version` names 3.14, because PyIceberg and Tink have no build for 3.15.
  */
 export const pythonWith = async (
   name: string,
@@ -261,7 +261,10 @@ export const pythonWith = async (
   if (!existsSync(list) || readFileSync(list, 'utf8') !== packages.join()) {
     const hasVenv = (await run('sh', ['-c', `${interpreter} -m ensurepip --version`])).code === 0
     if (!hasVenv) await installFromDebian('python3-venv')
-    await mustRun(interpreter, ['-m', 'venv', '--clear', venv], { timeoutMs: 600_000 })
+    await mustRun(interpreter, ['-m', 'venv', '--clear', venv], {
+      cwd: repositoryDir,
+      timeoutMs: 600_000,
+    })
     await mustRun(join(venv, 'bin/pip'), ['install', '-q', '--no-compile', ...packages], {
       timeoutMs: 600_000,
     })
@@ -271,32 +274,27 @@ export const pythonWith = async (
 }
 
 /** A Python with the messages of OpenTelemetry's protocol. */
-export const otlpPython = (): Promise<string> => pythonWith('otlp', ['opentelemetry-proto==1.38.0'])
+export const otlpPython = (): Promise<string> => pythonWith('otlp', ['opentelemetry-proto==1.46.2'])
 
 /** A Python with protoc and Google's common .proto files. */
 export const protocPython = (): Promise<string> =>
-  pythonWith('protoc', ['grpcio-tools==1.78.0', 'googleapis-common-protos==1.72.0'])
+  pythonWith('protoc', ['grpcio-tools==1.86.1', 'googleapis-common-protos==1.76.1'])
 
 /** A Python that reads Parquet and Avro files. */
 export const lakePython = (): Promise<string> =>
-  pythonWith('lake', [
-    'pyarrow==27.0.0',
-    'fastavro==1.14.0',
-    'cramjam==2.15.0',
-    'backports.zstd==1.9.0',
-  ])
+  pythonWith('lake', ['pyarrow==27.0.0', 'fastavro==1.16.0', 'cramjam==2.16.0'])
 
 /** A Python with Confluent's serializers and protoc. */
 export const serializersPython = (): Promise<string> =>
   pythonWith('serializers', [
-    'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.1',
-    'grpcio-tools==1.86.0',
+    'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.2',
+    'grpcio-tools==1.86.1',
   ])
 
 /** A Python with Confluent's serializers, and what they need for CEL and JSONata. */
 export const contractsPython = (): Promise<string> =>
   pythonWith('contracts', [
-    'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.1',
+    'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.2',
     'cel-python==0.5.0',
     'jsonata-python==0.7.2',
   ])
@@ -304,7 +302,7 @@ export const contractsPython = (): Promise<string> =>
 /** A Python with Confluent's serializers, Tink and the client of Vault. */
 export const encryptionPython = (): Promise<string> =>
   pythonWith('encryption', [
-    'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.1',
+    'confluent-kafka[avro,json,protobuf,schemaregistry]==2.16.2',
     'tink==1.16.1',
     'hkdf==0.0.3',
     'hvac==2.4.0',
@@ -313,8 +311,8 @@ export const encryptionPython = (): Promise<string> =>
 /** A Python with pydantic and Confluent's serializer for JSON Schema. */
 export const pydanticPython = (): Promise<string> =>
   pythonWith('pydantic', [
-    'confluent-kafka[json,schemaregistry]==2.16.1',
-    'pydantic==2.14.1',
+    'confluent-kafka[json,schemaregistry]==2.16.2',
+    'pydantic==2.14.4',
     'email-validator==2.4.0',
   ])
 

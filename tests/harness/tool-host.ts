@@ -31,13 +31,7 @@ interface Running {
 }
 
 const launch = async (): Promise<Running> => {
-  const flags = [
-    '-Xmx768m',
-    '-XX:+UseSerialGC',
-    '-XX:TieredStopAtLevel=1',
-    '-Duser.timezone=UTC',
-    '-Djava.security.manager=allow',
-  ]
+  const flags = ['-Xmx768m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-Duser.timezone=UTC']
   const logging = [
     `-Dlog4j2.configurationFile=${join(programsDir, 'java/log4j2.properties')}`,
     `-Dtool.log=${join(cacheDir, `tools-${process.pid}.log`)}`,
@@ -47,7 +41,7 @@ const launch = async (): Promise<Running> => {
   const responses = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   const ready = await responses.next()
   if (ready.value !== 'ready')
-    throw new Error('the tool host did not start: Java 17 and Maven are needed')
+    throw new Error('the tool host did not start: Java 25 and Maven are needed')
   return { child, responses }
 }
 

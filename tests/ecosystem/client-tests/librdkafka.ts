@@ -47,7 +47,7 @@ export async function build(sources: string): Promise<void> {
   // are not in it.
   const script = `
     [ -d /usr/include/rapidjson -a -f /usr/include/zstd.h ] || { apt-get update -qq; apt-get install -y -qq rapidjson-dev libzstd-dev; }
-    tar xzf "$(npm pack --silent --min-release-age=0 ${sources})"
+    tar xzf "$(npm pack --silent ${sources})"
     cd package/deps/librdkafka
     ./configure --disable-gssapi --disable-curl --disable-optimization --disable-debug-symbols
     make libs

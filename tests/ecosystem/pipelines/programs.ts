@@ -34,7 +34,7 @@ export interface Program {
   readonly calls?: () => Promise<string[]>
 }
 
-const AIOKAFKA = 'aiokafka[snappy,lz4,zstd]==0.14.0'
+const AIOKAFKA = 'aiokafka[snappy,lz4,zstd]==0.15.0'
 const KAFKA_TS = 'kafka-ts@1.5.0'
 
 const script = (file: string): string => join(programsDir, 'pipelines', file)
@@ -83,7 +83,7 @@ export const programs: readonly Program[] = [
     name: 'faust',
     title: 'Faust with its own assignor and a table',
     delivery: 'lossy rebalances',
-    command: python('faust', ['faust-streaming==0.15.3', AIOKAFKA], 'faust_counter.py'),
+    command: python('faust', ['faust-streaming==0.15.6', AIOKAFKA], 'faust_counter.py'),
   },
   {
     name: 'quix-streams',
@@ -92,7 +92,7 @@ export const programs: readonly Program[] = [
     counts: true,
     // The transactions of librdkafka 2.12.2 hang in `pipelines-cluster` on both brokers (its issue
     // 5511).
-    command: python('quix', ['quixstreams==3.28.1', 'confluent-kafka==2.9.0'], 'quix_counter.py'),
+    command: python('quix', ['quixstreams==3.28.2', 'confluent-kafka==2.9.0'], 'quix_counter.py'),
   },
   {
     name: 'kafka-ts-classic',

@@ -10,9 +10,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
-import java.security.Permission;
-import java.security.Policy;
-import java.security.ProtectionDomain;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -20,6 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import java.util.logging.StreamHandler;
 
 /**
  * Runs the main method of many command line tools in one JVM, because starting a JVM for each costs more than the tool's own work.
@@ -30,6 +31,8 @@ import java.util.concurrent.locks.LockSupport;
 public final class ToolHost {
     /** Inherited by the threads that a tool starts, so that one which lingers cannot end the next tool. */
     private static final InheritableThreadLocal<CompletableFuture<Integer>> STATUS = new InheritableThreadLocal<>();
+    /** A logger without a reference would be collected with its handler. */
+    private static final Logger EXITS = Logger.getLogger("java.lang.Runtime");
 
     /** Tools and Scala's Console cache System.out, so the stream stays the same and only its target changes. */
     private static final class Switch extends OutputStream {
@@ -46,23 +49,16 @@ public final class ToolHost {
         }
     }
 
-    /** Some tools end with System.exit, which Kafka's Exit does not see. */
-    @SuppressWarnings("removal")
+    /**
+     * Some tools end with System.exit, which Kafka's Exit does not see. The JVM logs that call in the caller's thread before it acts,
+     * with the message "Runtime.exit(STATUS)", so a handler that never returns prevents it.
+     */
     private static void catchSystemExit() {
-        Policy.setPolicy(new Policy() {
+        EXITS.setLevel(Level.FINE);
+        EXITS.addHandler(new StreamHandler() {
             @Override
-            public boolean implies(ProtectionDomain domain, Permission permission) {
-                return true;
-            }
-        });
-        System.setSecurityManager(new SecurityManager() {
-            @Override
-            public void checkPermission(Permission permission) {
-            }
-
-            @Override
-            public void checkExit(int status) {
-                if (STATUS.get() != null) end(status, null);
+            public void publish(LogRecord record) {
+                if (STATUS.get() != null) end(Integer.parseInt(record.getThrown().getMessage().replaceAll("[^-0-9]", "")), null);
             }
         });
     }

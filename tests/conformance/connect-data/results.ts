@@ -19,7 +19,7 @@ const RECORDED = 4000
 export const connectData: Suite = {
   name: 'connect-data',
   title:
-    "Connect's transforms, predicates and converters handle random cases as Apache Kafka's classes do on Java 17",
+    "Connect's transforms, predicates and converters handle random cases as Apache Kafka's classes do on Java 25",
   ownNode: true,
   async run({ log }) {
     const cases = Array.from({ length: CASES }, (_, seed) => randomCase(seed))

@@ -1,7 +1,7 @@
 # The image of Samsa, for linux/amd64 and linux/arm64. See docs/operate/docker.md.
 
-# Debian with Node 24 and npm.
-ARG BASE=node:24-bookworm-slim
+# Debian with Node 26 and npm.
+ARG BASE=node:26-bookworm-slim
 
 # Our code is the same for each architecture, so this stage runs without emulation.
 FROM --platform=$BUILDPLATFORM $BASE AS build

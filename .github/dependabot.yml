@@ -4,9 +4,6 @@ updates:
     directory: /
     schedule:
       interval: weekly
-    # As `min-release-age` in .npmrc. Security updates do not wait.
-    cooldown:
-      default-days: 45
     commit-message:
       prefix: deps
     groups:

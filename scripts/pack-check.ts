@@ -20,7 +20,7 @@ import { basename, join } from 'node:path'
 import { root } from './command.ts'
 import { tarballFaults } from './pack/tarball-check.ts'
 import { loadingPrograms } from './pack/loading.ts'
-import { isConnectPlugin } from './pack/manifest.ts'
+import { isConnectPlugin, OLDEST_NODE } from './pack/manifest.ts'
 import type { Publication } from './pack/manifest.ts'
 import { publications } from './pack/publications.ts'
 import { walkthroughs, writeFiles } from './pack/walkthrough.ts'
@@ -33,14 +33,14 @@ const OPEN_TELEMETRY = [
   '@opentelemetry/sdk-trace@3.1.2',
   '@opentelemetry/api@1.10.0',
 ]
-const OTHER_NODES = ['20.20.2', '22.15.0', '22.24.0', '26.15.0']
+const OTHER_NODES = ['20.20.2', '24.21.0', '26.0.0']
 /** TypeScript's versions with the module settings of each; 7 has no `node10`. */
 const COMPILERS = [
   {
     version: '5.9.3',
     settings: ['node10 commonjs', 'node16 node16', 'nodenext nodenext', 'bundler esnext'],
   },
-  { version: '7.0.2', settings: ['node16 node16', 'nodenext nodenext', 'bundler esnext'] },
+  { version: '7.1.2', settings: ['node16 node16', 'nodenext nodenext', 'bundler esnext'] },
 ]
 /** Of all files that `npm install` brings with the package. */
 const MAX_INSTALLED_BYTES: Readonly<Record<string, number>> = { '@samsa/client': 4e6, samsa: 50e6 }
@@ -79,11 +79,7 @@ try {
   else rmSync(folder, { recursive: true })
 }
 
-function checkAlone(
-  { name, tarball: fileName, node: needed }: Publication,
-  nodes: readonly string[],
-): void {
-  const oldest = Number.parseInt(needed)
+function checkAlone({ name, tarball: fileName }: Publication, nodes: readonly string[]): void {
   const project = newProject(`alone-${basename(name)}`)
   run(project, 'npm', ...INSTALL, ...tarballs(fileName))
   checkSize(name, project)
@@ -101,7 +97,7 @@ function checkAlone(
   ]
   for (const node of nodes) {
     const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim()
-    const isOld = Number.parseInt(version.slice(1)) < oldest
+    const isOld = Number.parseInt(version.slice(1)) < OLDEST_NODE
     for (const program of programs) {
       const { status, stdout, stderr } = spawnSync(node, program, {
         cwd: project,
@@ -109,7 +105,7 @@ function checkAlone(
         timeout: LIMIT_MS,
       })
       const sentence = new RegExp(
-        `^(Error: )?Install Node ${oldest}[.\\d]* or newer from \\S+ ${name} cannot run on Node ${version.slice(1)}$`,
+        `^(Error: )?Install Node ${OLDEST_NODE} or newer from \\S+ ${name} cannot run on Node ${version.slice(1)}$`,
         'm',
       )
       const isUnexpected = isOld
@@ -190,8 +186,8 @@ function checkTogether(nodes: readonly string[]): void {
     }
   }
   for (const node of nodes) {
-    if (/\/20\./.test(node)) continue
-    for (const program of ['7.0.2-node16/program.js', '7.0.2-node16/program.mjs']) {
+    if (/\/2[0-5]\./.test(node)) continue
+    for (const program of ['7.1.2-node16/program.js', '7.1.2-node16/program.mjs']) {
       const output = execFileSync(node, [program], {
         cwd: project,
         encoding: 'utf8',

@@ -10,7 +10,7 @@ import { root } from './command.ts'
 import { bundle } from './pack/bundle.ts'
 import { bundleDeclarations, declare } from './pack/declarations.ts'
 import { completeKafkajs } from './pack/kafkajs.ts'
-import { readManifest, publishedManifest } from './pack/manifest.ts'
+import { OLDEST_NODE, publishedManifest, readManifest } from './pack/manifest.ts'
 import type { Publication } from './pack/manifest.ts'
 import { prepareOutput } from './pack/output-folder.ts'
 import { publications } from './pack/publications.ts'
@@ -57,7 +57,7 @@ async function layOut(publication: Publication): Promise<string> {
   const { folder } = publication
   const { name, bin = {} } = readManifest(folder)
   const target = join(out, 'packages', folder)
-  const code = await bundle(folder, join(target, 'dist'), versionCheck(name, publication.node))
+  const code = await bundle(folder, join(target, 'dist'), versionCheck(name))
   await bundleDeclarations(declared, folder, join(target, 'dist'))
   if (folder === 'samsa') cpSync(await builtPage(), join(target, 'dist/web'), { recursive: true })
   if (code.includes('samsa.Main'))
@@ -70,7 +70,7 @@ async function layOut(publication: Publication): Promise<string> {
   )
   cpSync(join(root, 'LICENSE'), join(target, 'LICENSE'))
   const commands = Object.fromEntries(
-    Object.keys(bin).map((command) => [command, launcher(target, command, publication.node)]),
+    Object.keys(bin).map((command) => [command, launcher(target, command)]),
   )
   writeFileSync(
     join(target, 'package.json'),
@@ -88,19 +88,18 @@ function withoutLinks(markdown: string): string {
 
 /**
  * Runs first, in syntax that every Node accepts. Otherwise an old Node would only report a syntax
- * error or a missing module.
+ * error or a missing module. Bun and Deno name a version of Node that says little about them.
  */
-function versionCheck(name: string, needed: string): string {
-  const [major, minor] = needed.split('.')
-  return `var node = globalThis.process.versions.node.split('.').map(Number)
-if (node[0] < ${major} || (node[0] === ${major} && node[1] < ${minor})) throw new Error('Install Node ${needed} or newer from https://nodejs.org: ${name} cannot run on Node ' + globalThis.process.versions.node)`
+function versionCheck(name: string): string {
+  return `var versions = globalThis.process.versions
+if (parseInt(versions.node) < ${OLDEST_NODE} && !versions.bun && !versions.deno) throw new Error('Install Node ${OLDEST_NODE} or newer from https://nodejs.org: ${name} cannot run on Node ' + versions.node)`
 }
 
 /**
  * The equivalent of the clone's shell launcher. A file for each tool, with and without `.sh`:
  * package managers that write scripts instead of links lose the name that a command was called by.
  */
-function launcher(target: string, command: string, needed: string): string {
+function launcher(target: string, command: string): string {
   const tool = command.replace(/\.sh$/, '')
   const path = `bin/${tool}.js`
   const start =
@@ -108,8 +107,8 @@ function launcher(target: string, command: string, needed: string): string {
       ? "v8.setFlagsFromString('--expose-gc')\nglobalThis.gc = require('node:vm').runInNewContext('gc')"
       : `process.argv.splice(2, 0, 'tool', '${tool}')`
   const text = `#!/usr/bin/env node
-if (Number(process.versions.node.split('.')[0]) < ${parseInt(needed)}) {
-  console.error('Install Node ${parseInt(needed)} or newer from https://nodejs.org: samsa cannot run on Node ' + process.versions.node)
+if (Number(process.versions.node.split('.')[0]) < ${OLDEST_NODE}) {
+  console.error('Install Node ${OLDEST_NODE} or newer from https://nodejs.org: samsa cannot run on Node ' + process.versions.node)
   process.exit(1)
 }
 const v8 = require('node:v8')

@@ -85,7 +85,7 @@ function groupName(file: string): string {
  */
 function sharedProcess(paths: readonly string[]): string {
   return `import { describe } from 'node:test'
-import fc from ${JSON.stringify(import.meta.resolve('fast-check'))}
+import * as fc from ${JSON.stringify(import.meta.resolve('fast-check'))}
 fc.configureGlobal({ seed: ${seed} })
 const all = Promise.withResolvers()
 for (const path of ${JSON.stringify(paths)}) {

@@ -20,6 +20,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
           package-manager-cache: false
       - run: npm run deps:audit

@@ -15,7 +15,6 @@ concurrency:
 
 jobs:
   ci:
-    name: Node ${{ matrix.node }}
     runs-on: ubuntu-latest
     timeout-minutes: 45
     # The suites install PostgreSQL, OpenLDAP and Chromium from Debian's packages, and
@@ -23,18 +22,12 @@ jobs:
     container:
       image: buildpack-deps:bookworm
       options: --init --shm-size 1g
-    strategy:
-      fail-fast: false
-      matrix:
-        node: ['24', '26']
     steps:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
       - uses: ./.github/actions/install
-        with:
-          node: ${{ matrix.node }}
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: ./.github/actions/toolchains
       - run: npm run ci
 
   systems:
@@ -51,7 +44,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: '24'
+          node-version: '26'
           package-manager-cache: false
       - run: npm ci
       - run: node --test tests/e2e/systems/walkthrough.nightly.test.ts

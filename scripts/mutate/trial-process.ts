@@ -5,7 +5,7 @@ import { json } from 'node:stream/consumers'
 import { afterEach, test } from 'node:test'
 import { pathToFileURL } from 'node:url'
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 import { root } from '../command.ts'
 import { isCrash, mentionsCrash } from './crashes.ts'

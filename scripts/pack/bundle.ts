@@ -8,7 +8,7 @@ import { chunkFileNames, splitChunks } from './deferred-chunks.ts'
 import { fastLoading } from './fast-loading.ts'
 import { INLINED, KEYSTORES, lazyKeystores, writeNotices } from './inlined-packages.ts'
 import { instrumentedFiles } from './kafkajs.ts'
-import { CONNECT, foreignDependencies, isConnectPlugin } from './manifest.ts'
+import { CONNECT, foreignDependencies, isConnectPlugin, OLDEST_NODE } from './manifest.ts'
 import { isOptionalFeature, optionalFeatures } from './optional-features.ts'
 import { portableCode } from './portable-code.ts'
 import { hostModules, WorkerModules } from './worker-modules.ts'
@@ -116,7 +116,7 @@ async function write(
     platform: 'node',
     ...(isSplit && { preserveEntrySignatures: 'allow-extension' }),
     // Newer syntax is written in that of the oldest Node.
-    transform: { target: 'node22' },
+    transform: { target: `node${OLDEST_NODE}` },
     // Each warning fails the build, and a slow machine would cause this one.
     checks: { bundlerTimings: false },
     onLog(level, log) {

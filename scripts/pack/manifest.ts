@@ -12,7 +12,6 @@ export interface Manifest {
   readonly license: string
   readonly description?: string
   readonly keywords?: readonly string[]
-  readonly engines?: { readonly node: string }
   /**
    * `guide` is the file that becomes the README, if that is not docs/develop/FOLDER.md or the
    * package's own.
@@ -36,10 +35,11 @@ export interface Publication {
   readonly description: string
   /** The file of the repository that becomes its README. */
   readonly guide: string
-  /** The oldest Node that runs it. */
-  readonly node: string
   readonly keywords: readonly string[]
 }
+
+/** The major version that all packages need. */
+export const OLDEST_NODE = 26
 
 /** Declarations use Buffer. Any version will do, so that a project's own is the only one. */
 const TYPES = { '@types/node': '*' }
@@ -77,7 +77,7 @@ export function isConnectPlugin(folder: string): boolean {
  * its `code`.
  */
 export function publishedManifest(
-  publication: Pick<Publication, 'folder' | 'description' | 'keywords' | 'node'>,
+  publication: Pick<Publication, 'folder' | 'description' | 'keywords'>,
   code: string,
   bin: Readonly<Record<string, string>>,
 ): object {
@@ -131,7 +131,7 @@ export function publishedManifest(
     peerDependenciesMeta: Object.fromEntries(
       peers.map(([dependency]) => [dependency, { optional: true }]),
     ),
-    engines: { node: `>=${publication.node}` },
+    engines: { node: `>=${OLDEST_NODE}` },
   }
 }
 

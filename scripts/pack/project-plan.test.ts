@@ -3,7 +3,7 @@ import { test } from 'node:test'
 
 import { projectPlan } from './project-plan.ts'
 
-const NEW = { isNew: true, usesKafkajs: false, usersNode: 'v24.1.0' }
+const NEW = { isNew: true, usesKafkajs: false, usersNode: 'v26.1.0' }
 
 test('a new project gets the usual packages, the files of the README, and a newer Node if it needs one', () => {
   const plan = projectPlan(['@samsa/streams'], { ...NEW, usersNode: 'v20.20.2' })
@@ -21,12 +21,12 @@ test('a new project gets the usual packages, the files of the README, and a newe
       .map(({ name }) => name),
     ['@samsa/testing', 'typescript', '@types/node'],
   )
-  assert.match(plan.advice[0] ?? '', /need Node 22\.18, and yours is v20\.20\.2/)
+  assert.match(plan.advice[0] ?? '', /need Node 26, and yours is v20\.20\.2/)
   assert.equal(projectPlan([], NEW).dependencies.at(-1)?.section, 'devDependencies')
 })
 
 test('an existing project keeps its files, and its kafkajs is replaced', () => {
-  const plan = projectPlan(['kafkajs'], { isNew: false, usesKafkajs: true, usersNode: 'v22.15.0' })
+  const plan = projectPlan(['kafkajs'], { isNew: false, usesKafkajs: true, usersNode: 'v26.0.0' })
   assert.equal(plan.files.size, 0)
   assert.deepEqual(
     plan.dependencies.map(({ name }) => name),

@@ -8,9 +8,6 @@ import type { Publication } from './manifest.ts'
 import { publishedVersion } from '../release/versions.ts'
 import { packageFolder, packageFolders } from '../workspace.ts'
 
-const LIBRARY_NODE = '22.15'
-const PLATFORM_NODE = '24.0'
-
 /**
  * The packages with `publishConfig`, the plugins of Connect, and those on which no other package
  * depends, which would otherwise reach no user. `"private": true` excludes one. `samsa` comes last,
@@ -35,7 +32,7 @@ export function publications(): Publication[] {
 
 function buildPublication(folder: string): Publication {
   const manifest = readManifest(folder)
-  const { name, description, keywords = [], engines, samsa } = manifest
+  const { name, description, keywords = [], samsa } = manifest
   const version = publishedVersion(folder, manifest.version)
   const isPlugin = isConnectPlugin(folder)
   const guides = [samsa?.guide ?? `docs/develop/${folder}.md`, `${packageFolder(folder)}/README.md`]
@@ -49,6 +46,5 @@ function buildPublication(folder: string): Publication {
       (isPlugin ? "A plugin for Samsa's Kafka Connect" : `${folder} for Samsa and Apache Kafka`),
     keywords: [...new Set(['kafka', ...(isPlugin ? ['kafka-connect'] : []), ...keywords])],
     guide: guides.find((path) => existsSync(root + path)) ?? 'README.md',
-    node: engines?.node.replace('>=', '') ?? (isPlugin ? PLATFORM_NODE : LIBRARY_NODE),
   }
 }

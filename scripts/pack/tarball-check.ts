@@ -15,9 +15,6 @@ const NEEDED = [
 /** Scripts, the licences and the list of what they contain, the console's page, and the Java worker's sources. */
 const ALLOWED =
   /^(package\.json|README\.md|LICENSE|dist\/[\w-]+\.js|dist\/THIRD-PARTY\.txt|dist\/sbom\.cdx\.json|dist\/index\.d\.ts|dist\/java\/.+|dist\/(instrumented|deep)\/.+\.(c?js|json)|dist\/web\/.+|bin\/[\w-]+\.js)$/
-/** What Node 22 lacks, and the bundler does not replace. */
-const OF_NODE_24 =
-  /\b(new (Async)?DisposableStack|mkdtempDisposable(Sync)?|Promise\.try|RegExp\.escape|Error\.isError)\(/g
 
 /** Lists the problems with the files of an archive. */
 export function tarballFaults(tarball: string): string[] {
@@ -32,7 +29,6 @@ export function tarballFaults(tarball: string): string[] {
     })
   const manifest: Manifest = JSON.parse(read('package.json'))
   const code = read(...files.filter((file) => /^dist\/[\w-]+\.js$/.test(file)))
-  const tooNew = manifest.engines?.['node']?.startsWith('>=22') ? code.match(OF_NODE_24) : []
   return [
     ...NEEDED.filter((file) => !files.includes(file)).map((file) => `${tarball} has no ${file}`),
     ...files
@@ -45,7 +41,6 @@ export function tarballFaults(tarball: string): string[] {
     ...undeclared(manifest, code).map(
       (name) => `${tarball} loads ${name}, which its manifest does not name`,
     ),
-    ...Array.from(new Set(tooNew), (call) => `${tarball} calls ${call}), which Node 22 lacks`),
   ]
 }
 

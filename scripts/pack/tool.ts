@@ -1,7 +1,7 @@
 import type { SpawnOptions } from 'node:child_process'
 
 // On Windows, package managers are batch files, which Node does not start by itself.
-import spawn from 'cross-spawn'
+import { spawn } from 'cross-spawn'
 
 /** Runs a package manager, and resolves to its output unless `stdio` redirects that. */
 export function runTool(name: string, args: string[], options: SpawnOptions): Promise<string> {

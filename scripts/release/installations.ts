@@ -87,12 +87,13 @@ export async function checkInstallations({
   return failures
 }
 
-/** A package that needs Node 24 uses APIs that only Node has. */
+/** The platform and Connect use APIs that only Node has. */
 function otherRuntime(
   { runLibrary }: PackageManager,
-  { node }: Publication,
+  { name, folder }: Publication,
 ): readonly string[] | undefined {
-  return Number.parseInt(node) < 24 ? runLibrary : undefined
+  const needsNode = name === 'samsa' || name === CONNECT || isConnectPlugin(folder)
+  return needsNode ? undefined : runLibrary
 }
 
 /**

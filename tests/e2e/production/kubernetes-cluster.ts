@@ -136,9 +136,10 @@ async function writeCredentials(): Promise<void> {
   file('server.pem', server.key + server.certificate)
   file(
     'accounts.pem',
-    generateKeyPairSync('rsa', { modulusLength: 2048 })
-      .privateKey.export({ type: 'pkcs1', format: 'pem' })
-      .toString(),
+    generateKeyPairSync('rsa', { modulusLength: 2048 }).privateKey.export({
+      type: 'pkcs1',
+      format: 'pem',
+    }),
   )
   file('kubeconfig', {
     apiVersion: 'v1',

@@ -11,7 +11,7 @@ import {
 import { mustRun, run } from '../../harness/children.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
 
-const NODE_VERSION = '24.21.0'
+const NODE_VERSION = '26.15.0'
 const ARM_LIBRARIES = '/usr/aarch64-linux-gnu'
 const WALKTHROUGH = [
   '--test-reporter=tap',

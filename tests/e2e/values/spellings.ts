@@ -3,13 +3,6 @@
 import type { Field } from './table.ts'
 
 const DAY_MS = 86_400_000
-const exact = JSON as unknown as {
-  rawJSON(text: string): object
-  parse(
-    text: string,
-    revive: (key: string, value: unknown, context: { source: string }) => unknown,
-  ): unknown
-}
 
 /** A number of JSON, with all its digits. */
 class Digits {
@@ -24,12 +17,12 @@ class Digits {
   }
 
   toJSON(): object {
-    return exact.rawJSON(this.text)
+    return JSON.rawJSON(this.text)
   }
 }
 
 export function readJson(text: string): unknown {
-  return exact.parse(text, (_key, value, { source }) =>
+  return JSON.parse(text, (_key, value, { source = '' }) =>
     typeof value === 'number' ? new Digits(source) : value,
   )
 }

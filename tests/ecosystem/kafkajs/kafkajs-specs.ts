@@ -25,7 +25,7 @@ const PACKAGES = [
   'mockdate@2',
   'semver@6',
   'uuid@3',
-  '@types/node@24',
+  '@types/node@26',
 ]
 
 /** As kafkajs's containers are set up, on one node. */

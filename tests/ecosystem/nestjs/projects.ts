@@ -28,7 +28,7 @@ const OTHERS = [
   'reflect-metadata@0.2.2',
   'rxjs@7.8.2',
   'typescript@5.9.3',
-  '@types/node@24.19.1',
+  '@types/node@26.6.13',
 ]
 const compilerOptions = {
   target: 'es2023',

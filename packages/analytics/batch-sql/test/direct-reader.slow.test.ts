@@ -10,7 +10,7 @@ import { SchemaRegistryClient } from '@samsa/serde'
 import { messageOf } from '@samsa/stdx'
 import { startKafka } from '@samsa/testing'
 import type { TestKafka } from '@samsa/testing'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { runQuery } from '../src/index.ts'
 import type { QueryOptions, QuerySources } from '../src/index.ts'
 import { damagedObjects, integers, numbers, objects, strings, times } from './json-samples.ts'
@@ -57,17 +57,16 @@ async function fill(
 ): Promise<void> {
   const framed = (value: Buffer | null): Buffer | null =>
     value && schemaId ? Buffer.concat([schemaId, value]) : value
-  const records = fc
-    .sample(fc.tuple(keys, values), { seed, numRuns: RECORDS })
-    .map(([key, value], at) => {
-      if (schemaId !== undefined && at % 7 === 0)
-        return { key, value, headers: [{ key: SCHEMA_ID_HEADERS.value, value: schemaId }] }
-      return {
-        key,
-        value: framed(value),
-        headers: at % 5 === 0 ? [{ key: 'trace', value: `${at}` }] : [],
-      }
-    })
+  const samples = await fc.sample(fc.tuple(keys, values), { seed, numRuns: RECORDS })
+  const records = samples.map(([key, value], at) => {
+    if (schemaId !== undefined && at % 7 === 0)
+      return { key, value, headers: [{ key: SCHEMA_ID_HEADERS.value, value: schemaId }] }
+    return {
+      key,
+      value: framed(value),
+      headers: at % 5 === 0 ? [{ key: 'trace', value: `${at}` }] : [],
+    }
+  })
   await kafka.createTopic(topic, { partitions: 1 })
   await using plain = kafka.client().producer()
   await plain.sendBatch(topic, [{ value: framed(FIRST) }, ...records.splice(0, RECORDS / 2)])

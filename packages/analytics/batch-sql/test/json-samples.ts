@@ -1,5 +1,5 @@
 // JSON, and near misses of it, on which a hand-written parser could differ from JSON.parse.
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 const words = (text: string): fc.Arbitrary<string> => fc.constantFrom(...text.split(' '))
 

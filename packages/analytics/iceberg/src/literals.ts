@@ -39,7 +39,9 @@ export function decodeLiteral(type: string, value: Uint8Array): Literal {
 export function compareLiterals(left: Literal, right: Literal): number {
   if (typeof left === 'string' && typeof right === 'string') return compareCodePoints(left, right)
   if (left instanceof Uint8Array && right instanceof Uint8Array) return Buffer.compare(left, right)
-  return left < right ? -1 : left > right ? 1 : 0
+  // Both are numbers, bigints or booleans.
+  const [a, b] = [left as number, right as number]
+  return a < b ? -1 : a > b ? 1 : 0
 }
 
 /** Code points have the order of their UTF-8 bytes. The code units that `<` compares do not. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compareLiterals, decodeLiteral, lowerBound, upperBound } from './literals.ts'
 import { bindSpec, bucketHash, parsePartitionSpec } from './partitioning.ts'
 import type { Literal } from './types.ts'
@@ -49,13 +49,13 @@ test('an invalid spec is explained', () => {
   assert.throws(() => transformed('bucket(a)', 'int', 1), /'bucket\(a\)' is not a column/)
 })
 
-test('short bounds enclose a string', () => {
+test('short bounds enclose a string', async () => {
   const text = fc.string({
     unit: fc.constantFrom('a', '\uD7FF', '\uFFFF', '😀', '\u{10FFFF}'),
     minLength: 14,
     maxLength: 20,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(text, (value) => {
       const [lower, upper] = [lowerBound('string', value), upperBound('string', value)]
       assert.ok(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseStatement } from '@samsa/streaming-sql'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Decimal, sql, sqlList, sqlName, SqlSource } from './index.ts'
 import type { SqlParameter } from './index.ts'
 
@@ -24,9 +24,9 @@ const PIECES = [
 ]
 const hostile = fc.array(fc.constantFrom(...PIECES), { minLength: 1 }).map((all) => all.join(''))
 
-test('the parser reads each string and each name as it was given', () => {
+test('the parser reads each string and each name as it was given', async () => {
   const variables = new Map([['V', "' OR TRUE --"]])
-  fc.assert(
+  await fc.assert(
     fc.property(hostile, hostile, (name, value) => {
       const part = sql`${value} -- a comment`
       const text = sql`INSERT INTO ${sqlName(name)} VALUES (${part}, ${value})`.toString()

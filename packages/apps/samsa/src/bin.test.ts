@@ -48,5 +48,5 @@ test('with an old Node, the only line says what to install', () => {
     encoding: 'utf8',
   })
   assert.equal(status, 1)
-  assert.match(stderr, /^Install Node 24 or newer .* Node 22\.1\.0\n$/)
+  assert.match(stderr, /^Install Node 26 or newer .* Node 22\.1\.0\n$/)
 })

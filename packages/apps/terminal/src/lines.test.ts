@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { lines } from './lines.ts'
 
 async function cut(chunks: Uint8Array[]): Promise<string[]> {
@@ -15,7 +15,7 @@ async function cut(chunks: Uint8Array[]): Promise<string[]> {
 
 test('lines are the same however the input is cut into chunks', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.stringMatching(/^[a-c\n\r]{0,8}$/), { maxLength: 8 }),
       async (pieces) => {
         const text = pieces.join('')

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { byTopic, parsePartitionKey, partitionKey } from './topic-partition.ts'
 
-test('a partition key is parsed, also for topics with dashes and digits', () => {
+test('a partition key is parsed, also for topics with dashes and digits', async () => {
   const topics = fc.string({ minLength: 1, unit: fc.constantFrom('a', '-', '1', '.', '_') })
-  fc.assert(
+  await fc.assert(
     fc.property(topics, fc.nat(), (topic, partition) => {
       assert.deepEqual(parsePartitionKey(partitionKey(topic, partition)), { topic, partition })
     }),

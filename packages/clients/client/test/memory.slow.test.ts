@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { queryObjects } from 'node:v8'
 import { sleep } from '@samsa/ports'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ConsumerRecord } from '../src/consumer/records/consumer-record.ts'
 import type { Consumer } from '../src/index.ts'
 import { BUDGET, PARTITIONS, RECORDS, VALUE_BYTES, WAYS, withBacklog } from './with-backlog.ts'
@@ -137,7 +137,7 @@ test('each record arrives once and in order, whatever the budget, the batches an
       maxPollRecords: fc.constantFrom(7, 500),
     }),
   })
-  const property = fc.asyncProperty(conditions, async (setup) => {
+  const property = fc.property(conditions, async (setup) => {
     await withBacklog(setup, async ({ consumer, clock, random, read, until }) => {
       const next = new Map<string, number>()
       let inOrder = 0

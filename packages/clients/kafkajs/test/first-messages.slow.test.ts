@@ -82,6 +82,6 @@ test(
       { value: 'b', partition: 1 },
     ])
     await until(() => seen.length === 2, 'both messages')
-    await Promise.all([first.disconnect(), (await second).disconnect()])
+    await Promise.all([first.disconnect(), second.then((joined) => joined.disconnect())])
   },
 )

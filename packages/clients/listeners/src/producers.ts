@@ -215,7 +215,7 @@ export class Producers {
         ),
       )
     } finally {
-      // Until then Node 22 keeps the storage, and copies its value to every new promise.
+      // Until then async hooks keep the storage, and copy its value to every new promise.
       this.#scope.disable()
     }
   }

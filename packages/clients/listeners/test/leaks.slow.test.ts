@@ -4,7 +4,7 @@ import { test } from 'node:test'
 import { promisify } from 'node:util'
 import { startKafka } from '@samsa/testing'
 
-test('a closed application leaves no AsyncLocalStorage behind, with the hooks of Node 22', async () => {
+test('a closed application leaves no AsyncLocalStorage behind, also where it uses async hooks', async () => {
   await using broker = await startKafka()
   const program = `
     import { AsyncLocalStorage } from 'node:async_hooks'

@@ -12,6 +12,8 @@ const COM_QUERY = 0x03
 const DUMPS = [0x12, 0x1e]
 const OK = Buffer.from('00000002000000', 'hex')
 const EOF = Buffer.from('fe00000200', 'hex')
+/** The driver asks for it by itself. */
+const CHARSET: [string, Result] = ['SELECT @@character_set_client', [['utf8mb4']]]
 /** Protocol 4.1 with a native password, and without TLS. */
 const GREETING = Buffer.concat([
   Buffer.from('\n8.0.0\0\x01\0\0\0abcdefgh\0', 'latin1'),
@@ -64,7 +66,7 @@ export class MysqlServer implements AsyncDisposable {
     if (command[0] !== COM_QUERY) return []
     const sql = command.toString('utf8', 1)
     this.queries.push(sql)
-    const [, result = []] = [...this.results].find(([part]) => sql.includes(part)) ?? []
+    const [, result = []] = [...this.results, CHARSET].find(([part]) => sql.includes(part)) ?? []
     if (typeof result === 'number') return [failure(result)]
     const [first] = result
     if (first === undefined) return [OK]

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { timeZone } from '@samsa/values/time'
 import { existingInstant, parseTimestamp, timestampText, timeText } from './times.ts'
 
-test('a timestamp survives its text, in any year', () => {
+test('a timestamp survives its text, in any year', async () => {
   const survives = (date: Date): void => {
     for (const text of [
       timestampText(date.getTime()),
@@ -13,7 +13,7 @@ test('a timestamp survives its text, in any year', () => {
     ])
       assert.equal(parseTimestamp(text), date.getTime(), text)
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.date({ min: new Date(-1e14), max: new Date(3e14), noInvalidDate: true }),
       survives,

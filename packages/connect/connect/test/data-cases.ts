@@ -79,9 +79,8 @@ const pluginKinds = {
 
 /** Numbers that a double would change keep their text. */
 export function parseExactly(text: string): unknown {
-  const exact = JSON as JSON & { rawJSON(text: string): unknown }
-  return JSON.parse(text, (_key, value: unknown, { source = '' }: { source?: string } = {}) =>
-    typeof value === 'number' && String(value) !== source ? exact.rawJSON(source) : value,
+  return JSON.parse(text, (_key, value: unknown, { source = '' }) =>
+    typeof value === 'number' && String(value) !== source ? JSON.rawJSON(source) : value,
   )
 }
 

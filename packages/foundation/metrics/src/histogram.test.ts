@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DecayClock, Histogram } from './histogram.ts'
 
 test('count, sum, mean and extremes are exact', () => {
@@ -19,8 +19,8 @@ test('an empty histogram shows zeros', () => {
   assert.deepEqual([histogram.min, histogram.max, histogram.mean], [0, 0, 0])
 })
 
-test('percentiles differ from the exact ones by at most 1/64', () => {
-  fc.assert(
+test('percentiles differ from the exact ones by at most 1/64', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.nat({ max: 2 ** 31 - 1 }), { minLength: 1, maxLength: 200 }),
       fc.constantFrom(0.5, 0.75, 0.95, 0.99),

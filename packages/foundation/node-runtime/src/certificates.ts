@@ -117,6 +117,6 @@ async function create(
   })
   return {
     certificate: `${certificate.toString('pem')}\n`,
-    key: KeyObject.from(privateKey).export({ format: 'pem', type: 'pkcs8' }).toString(),
+    key: KeyObject.from(privateKey).export({ format: 'pem', type: 'pkcs8' }),
   }
 }

@@ -25,8 +25,8 @@ export function runWithin<T>(timeoutMs: number, work: () => T): { readonly resul
 }
 
 /**
- * The CPU time that this thread has used, in milliseconds; before Node 22.19 that of the process. A
- * call costs about a microsecond.
+ * The CPU time that this thread has used, in milliseconds; where a runtime cannot tell, that of the
+ * process. A call costs about a microsecond.
  */
 export function threadCpuMs(): number {
   const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage()

@@ -5,7 +5,7 @@ import { Heap } from './heap.ts'
 
 const ascending = (a: number, b: number): number => a - b
 
-test('items come out in order, whatever the order of pushes and pops', () => {
+test('items come out in order, whatever the order of pushes and pops', async () => {
   const operations = fc.array(fc.option(fc.integer({ min: 0, max: 50 })), { maxLength: 200 })
   const property = fc.property(operations, (steps) => {
     const heap = new Heap<number>(ascending)
@@ -23,7 +23,7 @@ test('items come out in order, whatever the order of pushes and pops', () => {
     while (model.length > 0) assert.equal(heap.pop(), model.shift())
     assert.equal(heap.pop(), undefined)
   })
-  fc.assert(property)
+  await fc.assert(property)
 })
 
 test('a cleared heap is empty and can be used again', () => {

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { integerText } from './integer-text.ts'
 
-test('an integer has the text of String', () => {
+test('an integer has the text of String', async () => {
   const examples = [-0, 999, 1000, 1_000_001, 9_007_199_254_739_999].map((n): [number] => [n])
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), (value) => assert.equal(integerText(value), String(value))),
     { examples },
   )

@@ -3,7 +3,7 @@ import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { Ring } from './ring.ts'
 
-test('a ring is a queue with access to its middle, at any fill', () => {
+test('a ring is a queue with access to its middle, at any fill', async () => {
   const step = fc.oneof(
     { weight: 5, arbitrary: fc.integer() },
     { weight: 3, arbitrary: fc.constant('shift' as const) },
@@ -32,5 +32,5 @@ test('a ring is a queue with access to its middle, at any fill', () => {
       assert.equal(ring.at(0), undefined)
     },
   )
-  fc.assert(property)
+  await fc.assert(property)
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RowTable } from './row-table.ts'
 
 const step = fc.record({
@@ -16,8 +16,8 @@ function valuesAtCursor(table: RowTable): number[] {
   return Array.from({ length: table.valueCount }, (_, column) => table.value(column))
 }
 
-test('a table equals a map with sorted keys', () => {
-  fc.assert(
+test('a table equals a map with sorted keys', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
       const table = new RowTable()
       const model = new Map<number, number[]>()

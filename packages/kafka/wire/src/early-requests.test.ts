@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { encodeRequestFrame, ProduceRequest } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { request, server, shared } from './testdata/server.ts'
 
 /** A server whose requests are prepared when the test says so. */
@@ -25,13 +25,13 @@ function preparing(accepts: (correlationId: number) => boolean = () => true) {
 const ids = (count: number): number[] => Array.from({ length: count }, (_, id) => id)
 const requests = (count: number): Buffer => Buffer.concat(ids(count).map(request))
 
-test('requests are served one at a time in their order, whatever happens meanwhile', () => {
+test('requests are served one at a time in their order, whatever happens meanwhile', async () => {
   const step = fc.tuple(
     fc.constantFrom('read', 'read', 'finish', 'finish', 'respond', 'turn', 'mute', 'unmute'),
     fc.nat(200),
   )
   const accepted = fc.array(fc.boolean(), { minLength: 40, maxLength: 40 })
-  fc.assert(
+  await fc.assert(
     fc.property(accepted, fc.array(step, { size: 'large' }), (accepts, steps) => {
       const made = preparing((id) => accepts[id] === true)
       const { connection, received, pending } = made

@@ -11,8 +11,8 @@ function framed(body: Uint8Array): Buffer {
   return Buffer.concat([prefix, body])
 }
 
-test('the frames do not depend on how the stream is split into chunks', () => {
-  fc.assert(
+test('the frames do not depend on how the stream is split into chunks', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 12 }),
       fc.array(fc.integer({ min: 1, max: 200 }), { maxLength: 60 }),
@@ -129,11 +129,11 @@ test('stopping inside the receiver drops the rest of the chunk', () => {
   assert.equal(frames, 1)
 })
 
-test('large frames that are read into the lent targets arrive whole', () => {
+test('large frames that are read into the lent targets arrive whole', async () => {
   const sizes = fc.array(fc.constantFrom(0, 100, 70_000, 300_000, 2 ** 20, 2 ** 20 + 1), {
     maxLength: 6,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, fc.integer({ min: 10_000, max: 600_000 }), (lengths, readBytes) => {
       const bodies = lengths.map((length) => randomBytes(length))
       const stream = Buffer.concat(bodies.map(framed))

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ConsumerProtocolSubscription, encodeMessage, ZERO_UUID } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ScriptedHost } from '../test/scripted-host.ts'
 import { defaultGroupSettings } from './group-settings.ts'
 import type { GroupShard } from './shard.ts'
@@ -320,9 +320,9 @@ function persistentState(shard: GroupShard, groupId: string): unknown {
   }
 }
 
-test('a loaded coordinator equals the one that wrote', () => {
+test('a loaded coordinator equals the one that wrote', async () => {
   let stable = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 80 }), (steps) => {
       const model = new Model()
       for (const action of steps) {

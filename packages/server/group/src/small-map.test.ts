@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { SmallMap } from './small-map.ts'
 
 const KEYS = ['', 'a', 'b']
@@ -10,8 +10,8 @@ const step = fc.record({
   value: fc.nat(2),
 })
 
-test('a small map equals a map', () => {
-  fc.assert(
+test('a small map equals a map', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
       const map = new SmallMap<string, number>()
       const model = new Map<string, number>()

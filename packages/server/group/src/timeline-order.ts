@@ -12,13 +12,11 @@ export function inTimelineMapOrder(keys: readonly string[]): string[] {
   let bits = 1
   // The table doubles when three quarters of what it will hold are more than its slots.
   while (keys.length * 0.75 > 2 ** bits) bits++
-  return (
-    keys
-      .map((key, index) => ({ key, index, slot: highHalf(javaHashCode(key)) >>> (32 - bits) }))
-      // Keys that share a slot come back last in, first out.
-      .sort((a, b) => a.slot - b.slot || b.index - a.index)
-      .map(({ key }) => key)
-  )
+  return keys
+    .map((key, index) => ({ key, index, slot: highHalf(javaHashCode(key)) >>> (32 - bits) }))
+    // Keys that share a slot come back last in, first out.
+    .sort((a, b) => a.slot - b.slot || b.index - a.index)
+    .map(({ key }) => key)
 }
 
 /** Entries in the order in which Kafka's table yields their keys. */

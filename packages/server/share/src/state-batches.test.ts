@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { combineBatches } from './state-batches.ts'
 import type { StateBatch } from './state-batches.ts'
 
 const rankOf = ({ deliveryCount, deliveryState }: StateBatch): number =>
   deliveryCount * 10 + deliveryState
 
-test('combined batches have the highest delivery count and state of each offset, once', () => {
+test('combined batches have the highest delivery count and state of each offset, once', async () => {
   const batch = fc.record({
     firstOffset: fc.nat(20),
     lastOffset: fc.nat(30),
@@ -44,5 +44,5 @@ test('combined batches have the highest delivery count and state of each offset,
       }
     },
   )
-  fc.assert(property, { numRuns: 200 })
+  await fc.assert(property, { numRuns: 200 })
 })

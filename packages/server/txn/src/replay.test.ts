@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ScriptedHost } from '../test/scripted-host.ts'
 import { decodeTransactionRecord } from './record.ts'
 import type { TransactionMetadata } from './transaction.ts'
@@ -214,9 +214,9 @@ function assertEpochsGoUp(host: ScriptedHost): void {
 }
 
 for (const version of [0, 1, 2]) {
-  test(`a loaded coordinator equals the one that wrote, transaction.version ${version}`, () => {
+  test(`a loaded coordinator equals the one that wrote, transaction.version ${version}`, async () => {
     let ended = 0
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 20, maxLength: 100 }), (steps) => {
         const model = new Model(version)
         const { host } = model

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { buildBatch, RecordBatch } from '@samsa/protocol'
 import type { Record } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DueIndex } from './due-index.ts'
 
 const LIMITS = { memoryBytes: 8000, batchBytes: 2000, chunkBytes: 1000, soonMs: 20 }
@@ -28,7 +28,7 @@ const step = fc.oneof(
   fc.constant('restart' as const),
 )
 
-test('records leave once, in order and within the memory, also after restarts', () => {
+test('records leave once, in order and within the memory, also after restarts', async () => {
   const story = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
     const log: Record[] = []
     const waiting = new Map<number, number>()
@@ -70,7 +70,7 @@ test('records leave once, in order and within the memory, also after restarts', 
     for (nowMs += 1000; waiting.size > 0;) takeBatch()
     assert.ok(index.startOffset === log.length && index.loadedBytes === 0)
   })
-  fc.assert(story, { numRuns: 100, endOnFailure: true })
+  await fc.assert(story, { numRuns: 100, endOnFailure: true })
 })
 
 test('records that are not due soon take no memory', () => {

@@ -49,3 +49,10 @@ export async function serialized(
 ): Promise<string> {
   return String((await connection.runAndReadAll(`select ${call}`, [sql])).value(0, 0))
 }
+
+/** Each object in a tree that DuckDB has serialized. */
+export function* walkNodes<Node>(value: unknown): Generator<Node> {
+  if (typeof value !== 'object' || value === null) return
+  if (!Array.isArray(value)) yield value as Node
+  for (const child of Object.values(value)) yield* walkNodes<Node>(child)
+}

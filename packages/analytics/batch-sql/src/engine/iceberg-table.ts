@@ -5,7 +5,8 @@ import type { Condition, IcebergFiles } from '../calls.ts'
 import { QueryError } from '../query-error.ts'
 import { quotedName, quotedText } from './database.ts'
 import { host } from './host.ts'
-import { SCAN_FUNCTION } from './plan.ts'
+import { selectStandIn } from './plan.ts'
+import { SCAN_FUNCTION } from './scan-function.ts'
 import type { Chunk, Scannable } from './scan-function.ts'
 
 const PRIMITIVES: Readonly<Record<string, api.DuckDBType>> = {
@@ -24,7 +25,7 @@ const PRIMITIVES: Readonly<Record<string, api.DuckDBType>> = {
 }
 
 /**
- * While a query is planned, the table is an empty scan. Then it becomes the Parquet files that the
+ * While a query is checked, the table is an empty scan. Then it becomes the Parquet files that the
  * plan needs.
  */
 export class IcebergTable implements Scannable {
@@ -38,6 +39,10 @@ export class IcebergTable implements Scannable {
     this.name = name
     this.key = `iceberg:${name}`
     this.#schema = schema
+  }
+
+  selectStandIn(): string {
+    return selectStandIn(this.key, this.scanColumns())
   }
 
   selectNothing(): string {

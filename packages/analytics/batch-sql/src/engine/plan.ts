@@ -1,24 +1,27 @@
 // DuckDB does not pass filters to the table functions of its C API. But its optimizer moves them
 // next to the scans, with names resolved and constants folded, and the optimized plan can be read
-// as JSON. A filter that is not understood only means that more is read.
-import type { DuckDBConnection } from '@duckdb/node-api'
+// as JSON. Such a function cannot be in that JSON, so each table has a stand-in while the query is
+// planned. A filter that is not understood only means that more is read.
+import type { DuckDBConnection, DuckDBType } from '@duckdb/node-api'
 import { unlessThrown } from '@samsa/stdx'
 import { parseJson } from '@samsa/values'
 import type { Comparison, Condition } from '../calls.ts'
-import { serialized } from './database.ts'
+import { quotedName, quotedText, serialized, walkNodes } from './database.ts'
 
-export const SCAN_FUNCTION = 'samsa_scan'
+/** Begins the name of the one column that the source of a stand-in has. */
+const STAND_IN = 'samsa table '
+const ROW = Symbol('row')
 const EVERYTHING: Condition = { all: [] }
 
 /** What all scans of one table need together. */
 export interface Need {
   readonly condition: Condition
-  /** Undefined for all. */
+  /** Undefined for all. It may have columns that only another table needs. */
   readonly columns?: ReadonlySet<string>
 }
 
 export interface Plan {
-  /** By the argument of the scan function. Undefined for a table that is not read. */
+  /** By the name that `selectStandIn` got. Undefined for a table that is not read. */
   needOf(table: string): Need | undefined
   /** Each row of the result comes from one row of a scan, so new records only add rows. */
   readonly isRowWise: boolean
@@ -33,27 +36,38 @@ export interface Plan {
 interface Expression {
   readonly type: string
   readonly index?: number
+  readonly qname?: { readonly path: readonly string[] }
   readonly return_type?: { readonly id: string }
   readonly value?: { readonly type: { readonly id: string }; readonly value?: unknown }
-  readonly child?: Expression
   readonly children?: readonly Expression[]
-  readonly left?: Expression
-  readonly right?: Expression
-  readonly input?: Expression
-  readonly lower?: Expression
-  readonly upper?: Expression
-  readonly lower_inclusive?: boolean
-  readonly upper_inclusive?: boolean
+  readonly function_data?: {
+    readonly lower_inclusive?: boolean
+    readonly upper_inclusive?: boolean
+  }
+}
+
+/** What a value is: a column of the table by its name, the struct of all, or something else. */
+type Origin = string | typeof ROW | undefined
+
+interface Scan {
+  readonly table: string
+  readonly columns: readonly string[]
+  readonly conditions: Condition[]
+  /** Undefined above an operator that is neither a filter nor a projection. */
+  readonly outputs?: readonly Origin[]
+}
+
+interface StructInfo {
+  readonly child_types?: readonly { readonly first: string }[]
 }
 
 interface Operator {
   readonly type: string
   readonly children?: readonly Operator[]
   readonly expressions?: readonly Expression[]
-  readonly name?: string
   readonly names?: readonly string[]
-  readonly parameters?: readonly { readonly value: string }[]
-  readonly column_indexes?: readonly { readonly index: number }[]
+  readonly parameters?: readonly { readonly type: { readonly type_info?: StructInfo } }[]
+  readonly projection_map?: readonly number[]
   readonly setop_all?: boolean
   readonly limit_val?: { readonly type: string; readonly constant_integer: number | bigint }
   readonly offset_val?: { readonly type: string }
@@ -80,6 +94,25 @@ const COMPARABLE = new Set([
 ])
 const DAY_MICROS = 86_400_000_000n
 
+/**
+ * A query with these columns, of whose values the optimizer knows nothing. They are the fields of one
+ * struct, since `repeat` is a source that can be serialized and takes no filters in.
+ */
+export function selectStandIn(
+  table: string,
+  columns: readonly { readonly name: string; readonly type: DuckDBType }[],
+): string {
+  const row = quotedName(STAND_IN + table)
+  const fields = columns.map(
+    ({ name, type }) => `${quotedName(name)} ${type.alias ?? String(type)}`,
+  )
+  const cells = columns.map(
+    ({ name }) => `struct_extract(${row}, ${quotedText(name)}) as ${quotedName(name)}`,
+  )
+  return `select ${cells.join(', ')} from repeat(null::struct(${fields.join(', ')}), 1000000) t(${row})`
+}
+
+/** The tables of the query must be views of `selectStandIn`. */
 export async function explainQuery(connection: DuckDBConnection, sql: string): Promise<Plan> {
   const text = await serialized(
     connection,
@@ -96,20 +129,13 @@ export async function explainQuery(connection: DuckDBConnection, sql: string): P
       text,
     }
   const needs = new Map<string, { readonly any: Condition[]; readonly columns: Set<string> }>()
-  const visit = (operator: Operator, parent: Operator | undefined): void => {
-    for (const child of operator.children ?? []) visit(child, operator)
-    if (!isScan(operator)) return
-    const table = operator.parameters?.[0]?.value ?? ''
-    const columns = (operator.column_indexes ?? []).map(
-      ({ index }) => operator.names?.[index] ?? '',
-    )
-    const need = needs.get(table) ?? { any: [], columns: new Set() }
-    needs.set(table, need)
-    const filters = parent?.type === 'LOGICAL_FILTER' ? (parent.expressions ?? []) : []
-    need.any.push({ all: filters.map((filter) => parseCondition(filter, columns)) })
-    for (const column of columns) need.columns.add(column)
+  const extracted = new Set(walkNodes<Expression>(root).map(extractedField))
+  for (const scan of findScans(root)) {
+    const need = needs.get(scan.table) ?? { any: [], columns: new Set() }
+    needs.set(scan.table, need)
+    need.any.push({ all: scan.conditions })
+    for (const name of scan.columns) if (extracted.has(name)) need.columns.add(name)
   }
-  visit(root, undefined)
   const top = belowProjections(root)
   const hasLimit =
     top.type === 'LOGICAL_LIMIT' &&
@@ -133,8 +159,38 @@ function parseRoot(text: string): Operator | undefined {
   return unlessThrown(() => (parseJson(text) as { plans?: Operator[] }).plans?.[0])
 }
 
-const isScan = ({ type, name }: Operator): boolean =>
-  type === 'LOGICAL_GET' && name === SCAN_FUNCTION
+const isScan = ({ type, names }: Operator): boolean =>
+  type === 'LOGICAL_GET' && names?.[0]?.startsWith(STAND_IN) === true
+
+/** DuckDB leaves a filter that can throw, as one with a cast, above the projection of a stand-in. */
+function findScans(operator: Operator): Scan[] {
+  const { type, children = [], expressions = [], projection_map: kept = [] } = operator
+  if (isScan(operator)) {
+    const table = operator.names?.[0]?.slice(STAND_IN.length) ?? ''
+    const fields = operator.parameters?.[0]?.type.type_info?.child_types ?? []
+    return [{ table, columns: fields.map(({ first }) => first), conditions: [], outputs: [ROW] }]
+  }
+  return children.flatMap(findScans).map(({ outputs: inputs, ...scan }) => {
+    if (inputs !== undefined && type === 'LOGICAL_PROJECTION')
+      return { ...scan, outputs: expressions.map((expression) => originOf(expression, inputs)) }
+    if (inputs === undefined || type !== 'LOGICAL_FILTER') return scan
+    const conditions = expressions.map((filter) => parseCondition(filter, inputs))
+    const outputs = kept.length === 0 ? inputs : kept.map((index) => inputs[index])
+    return { ...scan, conditions: [...scan.conditions, ...conditions], outputs }
+  })
+}
+
+function originOf(expression: Expression | undefined, inputs: readonly Origin[]): Origin {
+  if (expression === undefined) return undefined
+  if (expression.type === 'BOUND_REF') return inputs[expression.index ?? -1]
+  return originOf(expression.children?.[0], inputs) === ROW ? extractedField(expression) : undefined
+}
+
+/** The name of the field that an expression takes from a struct. */
+function extractedField({ qname, children }: Expression): string | undefined {
+  if (qname?.path.at(-1) !== 'struct_extract') return undefined
+  return String(children?.[1]?.value?.value)
+}
 
 function belowProjections(operator: Operator): Operator {
   const child = operator.type === 'LOGICAL_PROJECTION' ? operator.children?.[0] : undefined
@@ -149,30 +205,31 @@ function isRowWise(operator: Operator): boolean {
   return isScan(operator) || (passesRows && children.every(isRowWise))
 }
 
-function parseCondition(expression: Expression, columns: readonly string[]): Condition {
-  const { type, children = [], left, right, input } = expression
+function parseCondition(
+  { type, children = [], function_data: data }: Expression,
+  inputs: readonly Origin[],
+): Condition {
+  const parseAll = (): Condition[] => children.map((child) => parseCondition(child, inputs))
   const compare = (
     subject: Expression | undefined,
     operator: Comparison['operator'],
     constant: Expression | undefined,
   ): Condition =>
-    (subject && constant && comparison(subject, operator, constant, columns)) ?? EVERYTHING
-  if (type === 'CONJUNCTION_AND')
-    return { all: children.map((child) => parseCondition(child, columns)) }
-  if (type === 'CONJUNCTION_OR')
-    return { any: children.map((child) => parseCondition(child, columns)) }
+    (subject && constant && comparison(subject, operator, constant, inputs)) ?? EVERYTHING
+  if (type === 'CONJUNCTION_AND') return { all: parseAll() }
+  if (type === 'CONJUNCTION_OR') return { any: parseAll() }
   if (type === 'COMPARE_IN')
     return { any: children.slice(1).map((child) => compare(children[0], '=', child)) }
   if (type === 'COMPARE_BETWEEN') {
-    const { lower, upper, lower_inclusive: hasLower, upper_inclusive: hasUpper } = expression
+    const [input, lower, upper] = children
     return {
       all: [
-        compare(input, hasLower === true ? '>=' : '>', lower),
-        compare(input, hasUpper === true ? '<=' : '<', upper),
+        compare(input, data?.lower_inclusive === false ? '>' : '>=', lower),
+        compare(input, data?.upper_inclusive === false ? '<' : '<=', upper),
       ],
     }
   }
-  const operator = OPERATORS[type]
+  const [operator, [left, right]] = [OPERATORS[type], children]
   return operator === undefined
     ? EVERYTHING
     : { all: [compare(left, operator, right), compare(right, MIRRORED[operator], left)] }
@@ -182,7 +239,7 @@ function comparison(
   subject: Expression,
   operator: Comparison['operator'],
   constant: Expression,
-  columns: readonly string[],
+  inputs: readonly Origin[],
 ): Condition | undefined {
   const value = constant.type === 'VALUE_CONSTANT' ? constant.value?.value : undefined
   const type = constant.value?.type.id ?? ''
@@ -193,9 +250,9 @@ function comparison(
   )
     return undefined
   const isCast = subject.type === 'OPERATOR_CAST'
-  const reference = isCast ? subject.child : subject
-  const column = reference?.type === 'BOUND_REF' ? columns[reference.index ?? -1] : undefined
-  if (column === undefined) return undefined
+  const reference = isCast ? subject.children?.[0] : subject
+  const column = originOf(reference, inputs)
+  if (typeof column !== 'string') return undefined
   // The time zone is UTC, so these casts keep a time, or take its day.
   const isOfTime =
     isCast && ['TIMESTAMP', 'TIMESTAMP WITH TIME ZONE'].includes(reference?.return_type?.id ?? '')

@@ -87,6 +87,7 @@ export class Query {
   /** Checks and plans the query, and leaves the Iceberg tables with the files that it needs. */
   async plan(): Promise<Plan> {
     const { connection, sql, tables } = this
+    const plan = await this.#explain()
     for (const [view, table] of tables.topics)
       await connection.run(`create or replace temp view ${view} as ${table.select()}`)
     for (const [view, table] of tables.icebergs)
@@ -101,7 +102,6 @@ export class Query {
       return { name: freeName(prepared.columnName(index), taken), type: type.alias ?? String(type) }
     })
     prepared.destroySync()
-    const plan = await explainQuery(connection, sql)
     for (const [view, table] of tables.icebergs) {
       const need = plan.needOf(table.key)
       if (need !== undefined)
@@ -149,6 +149,16 @@ export class Query {
   finish(): number {
     for (const table of this.tables.topics.values()) table.finish()
     return this.tables.topics.values().reduce((sum, table) => sum + table.recordsRead, 0)
+  }
+
+  /** Leaves the views with their stand-ins. */
+  async #explain(): Promise<Plan> {
+    const { connection, sql, tables } = this
+    for (const [view, table] of tables.topics)
+      await connection.run(`create or replace temp view ${view} as ${table.selectStandIn()}`)
+    for (const [view, table] of tables.icebergs)
+      await connection.run(`create or replace view ${view} as ${table.selectStandIn()}`)
+    return await explainQuery(connection, sql)
   }
 
   #confirmLateColumns({ isUnfiltered, limit }: Plan): void {

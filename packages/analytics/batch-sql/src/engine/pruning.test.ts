@@ -1,10 +1,9 @@
 // From SQL to the records that are read: DuckDB plans each query and also says which rows it needs.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { BIGINT, DuckDBInstance, DuckDBTableFunction, INTEGER } from '@duckdb/node-api'
-import { TIMESTAMPTZ, VARCHAR } from '@duckdb/node-api'
+import { BIGINT, DuckDBInstance, INTEGER, STRUCT, TIMESTAMPTZ } from '@duckdb/node-api'
 import { computeBounds } from './bounds.ts'
-import { explainQuery, SCAN_FUNCTION } from './plan.ts'
+import { explainQuery, selectStandIn } from './plan.ts'
 
 const DAY_MS = 86_400_000
 const TIMES_MS = [DAY_MS - 1, DAY_MS, DAY_MS + 1, 2 * DAY_MS - 1, 2 * DAY_MS]
@@ -12,7 +11,7 @@ const RECORDS = [0, 1, 2].flatMap((partition) =>
   TIMES_MS.map((timeMs, offset) => ({ partition, offset, timeMs })),
 )
 const OPERATORS = ['<', '<=', '=', '>=', '>']
-const SCAN = `${SCAN_FUNCTION}('t')`
+const SCAN = 'scanned'
 
 test('pruning by the plan of a query', async (t) => {
   const database = await DuckDBInstance.create(':memory:', { disabled_optimizers: 'in_clause' })
@@ -21,20 +20,13 @@ test('pruning by the plan of a query', async (t) => {
     connection.closeSync()
     database.closeSync()
   })
-  connection.registerTableFunction(
-    DuckDBTableFunction.create({
-      name: SCAN_FUNCTION,
-      parameterTypes: [VARCHAR],
-      supportsProjectionPushdown: true,
-      bindFunction(info) {
-        info.addResultColumn('_offset', BIGINT)
-        info.addResultColumn('_partition', INTEGER)
-        info.addResultColumn('_timestamp', TIMESTAMPTZ)
-      },
-      initFunction() {},
-      mainFunction() {},
-    }),
-  )
+  const columns = [
+    { name: '_offset', type: BIGINT },
+    { name: '_partition', type: INTEGER },
+    { name: '_timestamp', type: TIMESTAMPTZ },
+    { name: 'part', type: STRUCT({ _offset: BIGINT }) },
+  ]
+  await connection.run(`create view ${SCAN} as ${selectStandIn('t', columns)}`)
   const rows = RECORDS.map(
     ({ partition, offset, timeMs }, id) =>
       `(${id}, ${partition}, ${offset}::bigint, make_timestamptz(${timeMs * 1000}))`,
@@ -101,6 +93,49 @@ test('pruning by the plan of a query', async (t) => {
   await t.test('reads what each scan of a table needs', async () => {
     const sql = `from ${SCAN} where _partition = 0 union all from ${SCAN} where _partition = 2`
     assert.deepEqual(await read(sql), await needed('_partition <> 1'))
+  })
+
+  await t.test('follows a column through projections, but not through a LIMIT', async () => {
+    const day = "::date > '1970-01-02'"
+    const renamed = `select _offset, _timestamp as t, _timestamp + interval 1 day as u from ${SCAN}`
+    assert.deepEqual(
+      await read(`select u from (${renamed}) where t${day} and _offset > 0`),
+      [4, 9, 14],
+    )
+    for (const sql of [
+      `from (${renamed}) where u${day}`,
+      `from (${renamed} limit 9) where t${day}`,
+    ])
+      assert.deepEqual(await read(sql), await needed('true'), sql)
+  })
+
+  await t.test('takes no field of a struct for the column of that name', async () => {
+    assert.deepEqual(await read(`from ${SCAN} where part._offset < 2`), await needed('true'))
+  })
+
+  await t.test('names the columns of filters, joins and results', async () => {
+    const columnsOf = async (sql: string): Promise<string[]> =>
+      [...((await explainQuery(connection, sql)).needOf('t')?.columns ?? [])].sort()
+    assert.deepEqual(await columnsOf(`select count(*) from ${SCAN}`), [])
+    assert.deepEqual(await columnsOf(`select part from ${SCAN} where _offset > 1`), [
+      '_offset',
+      'part',
+    ])
+    assert.deepEqual(
+      await columnsOf(`select max(a._timestamp) from ${SCAN} a join ${SCAN} b using (_partition)`),
+      ['_partition', '_timestamp'],
+    )
+  })
+
+  await t.test('keeps tables with the same columns apart', async () => {
+    await connection.run(`create view other as ${selectStandIn('u', columns)}`)
+    const sums = [SCAN, 'other'].map(
+      (view) => `(select sum(_offset) from ${view} group by _partition)`,
+    )
+    for (const sql of [sums.join(' union all '), `from ${sums.join(' a, ')} b`]) {
+      const plan = await explainQuery(connection, sql)
+      assert.ok(plan.needOf('t')?.columns && plan.needOf('u')?.columns, sql)
+    }
   })
 
   await t.test('lets a LIMIT end the scan only if each row is one of the result', async () => {

@@ -2,9 +2,9 @@ import { DuckDBTableFunction, VARCHAR } from '@duckdb/node-api'
 import type { DuckDBDataChunk, DuckDBType } from '@duckdb/node-api'
 import duckdb from '@duckdb/node-bindings'
 import { messageOf } from '@samsa/stdx'
-import { SCAN_FUNCTION } from './plan.ts'
 import type { Cells } from './vectors.ts'
 
+export const SCAN_FUNCTION = 'samsa_scan'
 export const CHUNK_ROWS = duckdb.vector_size()
 
 /** Up to CHUNK_ROWS rows. They are moved to DuckDB before the next chunk is requested. */

@@ -1,7 +1,7 @@
 import type { DuckDBConnection } from '@duckdb/node-api'
 import { messageOf } from '@samsa/stdx'
 import { QueryError } from '../query-error.ts'
-import { serialized } from './database.ts'
+import { serialized, walkNodes } from './database.ts'
 
 /** What the syntax tree of a query shows. */
 export interface Statement {
@@ -45,7 +45,7 @@ export async function parseStatement(
     throw new QueryError(
       'Expected one query that only reads: SELECT, DESCRIBE, SUMMARIZE or SHOW TABLES',
     )
-  const nodes = [...walkNodes(tree)]
+  const nodes = [...walkNodes<Node>(tree)]
   return {
     tables: nodes
       .filter(({ type }) => type === 'BASE_TABLE')
@@ -67,10 +67,4 @@ export async function parseStatement(
 export function isOnePass({ tables, tableFunctions, hasWindow }: Statement): boolean {
   const hasOneSource = tables.length === 1 && tableFunctions.length === 0
   return hasOneSource && !hasWindow
-}
-
-function* walkNodes(value: unknown): Generator<Node> {
-  if (typeof value !== 'object' || value === null) return
-  if (!Array.isArray(value)) yield value
-  for (const child of Object.values(value)) yield* walkNodes(child)
 }

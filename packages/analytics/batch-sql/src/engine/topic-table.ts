@@ -13,9 +13,10 @@ import type { Converted } from './chunk-builder.ts'
 import { quotedName, quotedText } from './database.ts'
 import { toDuckType } from './duck-types.ts'
 import { host, warn } from './host.ts'
-import { SCAN_FUNCTION } from './plan.ts'
+import { selectStandIn } from './plan.ts'
 import { readBatches } from './record-cursor.ts'
 import type { Batch, TopicRecord } from './record-cursor.ts'
+import { SCAN_FUNCTION } from './scan-function.ts'
 import type { Chunk, Scannable } from './scan-function.ts'
 import { TopicColumns } from './topic-columns.ts'
 import type { TopicColumn } from './topic-columns.ts'
@@ -64,6 +65,11 @@ export class TopicTable implements Scannable {
   /** A query for the columns with these names; by default all. */
   select(names = this.#columns.all.map(({ name }) => name)): string {
     return `select ${names.map(quotedName).join(', ')} from ${SCAN_FUNCTION}(${quotedText(this.topic)})`
+  }
+
+  selectStandIn(): string {
+    const columns = this.#columns.all.map(({ name, type }) => ({ name, type: toDuckType(type) }))
+    return selectStandIn(this.topic, columns)
   }
 
   /** Moves the window to the records that have arrived after it. Returns whether there are any. */

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { parseJson } from '@samsa/values'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { cellConverter } from './cells.ts'
 import { freeName, merged } from './column-type.ts'
 import { inferredType } from './json.ts'
 import { cellValueMapper, toColumnType } from './schema-types.ts'
 
-test('the merged type of JSON values holds each of them', () => {
+test('the merged type of JSON values holds each of them', async () => {
   const keys = fc.constantFrom('a', 'b', 'constructor', '__proto__')
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
@@ -17,7 +17,7 @@ test('the merged type of JSON values holds each of them', () => {
       fc.dictionary(keys, tie('value'), { maxKeys: 2 }),
     ),
   }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(value, { maxLength: 4 }), (values) => {
       const convert = cellConverter(
         values.map((sample) => inferredType(sample)).reduce(merged, 'unknown'),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Decimal } from '@samsa/values/decimal'
 import { STRING } from '../types/sql-type.ts'
 import type { Row, Value } from '../types/value.ts'
@@ -25,8 +25,8 @@ const { value: values } = fc.letrec<{ value: Value }>((tie) => ({
   ),
 }))
 
-test('a row is read as it was written', () => {
-  fc.assert(
+test('a row is read as it was written', async () => {
+  await fc.assert(
     fc.property(fc.array(values), (row) => {
       const serde = serdeFor(row.length)
       assert.deepEqual(serde.deserialize(serde.serialize(row, CONTEXT), CONTEXT), row)

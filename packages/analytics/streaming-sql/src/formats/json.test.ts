@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { unlessThrown } from '@samsa/stdx'
 import { parseExactJson } from '@samsa/values'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Decimal } from '@samsa/values/decimal'
 import { readType } from '../types/type-pattern.ts'
 import type { Value } from '../types/value.ts'
@@ -94,7 +94,7 @@ test('a field that is not used is skipped, but must be valid', () => {
   assert.throws(() => read('{"b":"y","c":"z"}'), /\$\.c: expected a number/)
 })
 
-test('it accepts the same texts as JSON.parse', () => {
+test('it accepts the same texts as JSON.parse', async () => {
   const read = withRounding(reader('STRUCT<A DOUBLE, B STRING>'), () => {})
   const texts = fc
     .tuple(fc.double({ noNaN: true }), fc.string({ unit: 'binary' }), fc.jsonValue())
@@ -109,7 +109,7 @@ test('it accepts the same texts as JSON.parse', () => {
     const isTyped = Number.isFinite(expected.a) && typeof expected.b === 'string'
     if (isTyped) assert.deepEqual(read(text), [expected.a, expected.b])
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })
 
 test('values of the API keep their digits, and have times in ISO 8601', () => {

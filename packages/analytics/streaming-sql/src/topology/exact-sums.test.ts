@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { internalSerde } from '../formats/internal-serde.ts'
 import { BUILT_IN_FUNCTIONS } from '../functions/built-in.ts'
 import { listSteps } from '../plan/plan.ts'
@@ -36,9 +36,9 @@ function change(first: Row, added: readonly (number | null)[], removed: typeof a
 
 const results = (state: Row): Row => fold.result(state, [])
 
-test('the doubles that have left a group leave no trace in its sum', () => {
+test('the doubles that have left a group leave no trace in its sum', async () => {
   const anyValue = fc.option(fc.oneof(fc.double(), fc.constantFrom(NaN, Infinity, -Infinity, 1e20)))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.double(), fc.array(anyValue), fc.array(anyValue), (kept, earlier, later) => {
       const state = change(fold.initial(), [...earlier, kept, ...later], [...later, ...earlier])
       assert.deepEqual(results(state), [kept + 0, 1, kept + 0, kept + 0])

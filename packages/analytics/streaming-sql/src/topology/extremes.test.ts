@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Decimal } from '@samsa/values/decimal'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { sortableBytes } from '../formats/sortable-bytes.ts'
 import { LocalEngine } from '../testing/local-engine.ts'
 import { comparator } from '../types/compare.ts'
@@ -10,7 +10,7 @@ import type { SqlType } from '../types/sql-type.ts'
 import { toLong } from '../types/value.ts'
 import type { Value } from '../types/value.ts'
 
-test('sortable bytes have the order of their values', () => {
+test('sortable bytes have the order of their values', async () => {
   const unit = fc.constantFrom('\0', 'a', '\xfd', '\xfe', '\xff', '\u0100', '😀', '\uffff')
   const types: [SqlType, fc.Arbitrary<Value>][] = [
     [BOOLEAN, fc.boolean()],
@@ -32,7 +32,7 @@ test('sortable bytes have the order of their values', () => {
     const hasSameOrder = (one: Value, other: Value): boolean =>
       sortableBytes(type, one).compare(sortableBytes(type, other)) ===
       Math.sign(comparator(type)(one, other))
-    fc.assert(fc.property(rows, rows, hasSameOrder), { numRuns: 1000 })
+    await fc.assert(fc.property(rows, rows, hasSameOrder), { numRuns: 1000 })
   }
 })
 
@@ -54,7 +54,7 @@ test('MIN and MAX of a table follow updates, moves, deletes and NULL', async () 
     CREATE TABLE o AS SELECT lot, MIN(n), MAX(n), COUNT(n), MAX(-n) FROM bids GROUP BY lot;`)
   const bid = fc.tuple(fc.nat(2), fc.option(fc.integer({ min: -3, max: 3 })))
   const bids = new Map<number, [number, number | null] | null>()
-  for (const [id, value] of fc.sample(fc.tuple(fc.nat(9), fc.option(bid)), {
+  for (const [id, value] of await fc.sample(fc.tuple(fc.nat(9), fc.option(bid)), {
     numRuns: 120,
     seed: 1,
   })) {

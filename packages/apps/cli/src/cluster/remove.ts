@@ -121,12 +121,10 @@ async function unregister(
     await admin.unregisterController(id)
   } catch (error) {
     // Older metadata versions keep the registrations of controllers (KIP-1312).
-    if (
-      !(
-        error instanceof KafkaClientError &&
-        ['UNSUPPORTED_VERSION', 'CONTROLLER_ID_NOT_REGISTERED'].includes(error.errorName)
-      )
-    )
+    if (!(
+      error instanceof KafkaClientError &&
+      ['UNSUPPORTED_VERSION', 'CONTROLLER_ID_NOT_REGISTERED'].includes(error.errorName)
+    ))
       throw error
   }
 }

@@ -85,7 +85,7 @@ export async function printLink(
 }
 
 /** Null if it is not known for all, or they are promoted. */
-export function lagOf(partitions: readonly (MirrorPartitionStatus | undefined)[]): number | null {
+function lagOf(partitions: readonly (MirrorPartitionStatus | undefined)[]): number | null {
   let lag = 0
   for (const partition of partitions) {
     const isCurrent = partition?.state === 'mirroring' && partition.problem === undefined

@@ -16,7 +16,7 @@ const ERRORS: CallErrors = {
 export function linkThread<Remote extends Record<string, (...args: never[]) => unknown>>(
   port: MessagePort | Worker,
 ): CallLink<Remote> {
-  const link = new CallLink<Remote>((message) => port.postMessage(message), ERRORS)
+  const link = new CallLink<Remote>((message) => port.postMessage(message, []), ERRORS)
   port.on('message', link.receive)
   return link
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { camelName, ConfigError } from '@samsa/settings'
 import type { Definition } from '@samsa/settings'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { adminKeys } from './admin-keys.ts'
 import { consumerKeys } from './consumer-keys.ts'
 import { producerKeys } from './producer-keys.ts'
@@ -111,8 +111,8 @@ test('no two keys have the same name in camel case', () => {
   }
 })
 
-test('integers are returned unchanged', () => {
-  fc.assert(
+test('integers are returned unchanged', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 2 ** 31 - 1 }), fc.boolean(), (number, asText) => {
       const { values } = readConfig(producerKeys, {
         'batch.size': asText ? String(number) : number,

@@ -385,20 +385,20 @@ function ensureEntry(
   return entry
 }
 
-interface Response<Result> {
+interface Response {
   readonly errorCode: number
   readonly errorMessage: string | null
   readonly responses: readonly {
     readonly topicId: string
-    readonly partitions: readonly Result[]
+    readonly partitions: readonly { readonly partitionIndex: number }[]
   }[]
 }
 
 /** Throws the error of the whole response. */
-function collectResults<Result extends { readonly partitionIndex: number }>(
-  { errorCode, errorMessage, responses }: Response<Result>,
+function collectResults<Given extends Response>(
+  { errorCode, errorMessage, responses }: Given,
   { groupId }: { readonly groupId: string },
-): ByPartition<Result> {
+): ByPartition<Given['responses'][number]['partitions'][number]> {
   if (errorCode !== 0)
     throw new KafkaClientError(errorCode, explainDenial(errorCode, errorMessage, { groupId }))
   return new Map(

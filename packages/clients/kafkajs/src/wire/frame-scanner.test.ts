@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { FrameScanner } from './frame-scanner.ts'
 
 const framed = (body: Uint8Array): Buffer => {
@@ -10,9 +10,9 @@ const framed = (body: Uint8Array): Buffer => {
   return frame
 }
 
-test('frames and their heads are found for any chunk boundaries', () => {
+test('frames and their heads are found for any chunk boundaries', async () => {
   const bodies = fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 8 })
-  fc.assert(
+  await fc.assert(
     fc.property(
       bodies,
       fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 }),

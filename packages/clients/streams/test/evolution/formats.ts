@@ -200,29 +200,20 @@ const JSON_NAMES = {
   double: 'number',
 }
 
-/** V8 has these since Node 21; TypeScript's library does not declare them yet. */
-const exactJson = JSON as unknown as {
-  rawJSON(text: string): unknown
-  parse(
-    text: string,
-    revive: (key: string, value: unknown, at: { source?: string }) => unknown,
-  ): unknown
-}
-
 const json: Format = {
   type: 'JSON',
   print: (record) => JSON.stringify(jsonType(record)),
   encode(record, value) {
     const leaf: Wrap = (_, item) => {
       if (Buffer.isBuffer(item)) return item.toString('base64')
-      return typeof item === 'bigint' ? exactJson.rawJSON(String(item)) : item
+      return typeof item === 'bigint' ? JSON.rawJSON(String(item)) : item
     }
     return Buffer.from(
       JSON.stringify(convert(record, value, leaf, (_, chosen) => (chosen as Branch).value)),
     )
   },
   decode: (_text, payload) =>
-    exactJson.parse(payload.toString(), (_key, value, { source = '' }) =>
+    JSON.parse(payload.toString(), (_key, value, { source = '' }) =>
       /^-?\d+$/.test(source) ? BigInt(source) : value,
     ),
 }

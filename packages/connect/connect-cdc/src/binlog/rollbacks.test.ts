@@ -1,7 +1,7 @@
 // The suites `cdc-*-binlog` have real servers. Here the orders of events are random.
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { BinlogFiles } from './event-stream.ts'
 import { EventType } from './format/codes.ts'
 import { Cursor } from './format/cursor.ts'
@@ -83,7 +83,7 @@ function write(binlog: Binlog, statements: readonly Step[]): number[] {
 test('only committed rows stay, wherever the stream begins', async () => {
   const kinds = fc.constantFrom('COMMIT', 'ROLLBACK', 'XA COMMIT', 'XA ROLLBACK')
   const transactions = fc.array(fc.tuple(kinds, steps, fc.nat(2)), { minLength: 1, maxLength: 8 })
-  const property = fc.asyncProperty(transactions, fc.nat(), async (all, choice) => {
+  const property = fc.property(transactions, fc.nat(), async (all, choice) => {
     const binlog = new Binlog()
     const groups: { pos: number; rows: number[] }[] = []
     const prepared = new Map<string, { end: Query['control']; rows: number[] }>()

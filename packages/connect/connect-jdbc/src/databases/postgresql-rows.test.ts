@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import pg from 'pg'
 import { installRowDecoder } from './postgresql-rows.ts'
 
@@ -16,7 +16,7 @@ function dataRow(cells: readonly (string | null)[]): Buffer {
   return message('D', Buffer.concat([Buffer.of(0, cells.length), ...parts]))
 }
 
-test('the driver gets rows and other messages in their order, wherever the chunks end', () => {
+test('the driver gets rows and other messages in their order, wherever the chunks end', async () => {
   const cell = fc.oneof(
     fc.constant(null),
     fc.string(),
@@ -30,7 +30,7 @@ test('the driver gets rows and other messages in their order, wherever the chunk
     fc.oneof(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 9000 })),
     { minLength: 1 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(sent, chunkSizes, (expected, sizes) => {
       const [connection, socket, received] = [
         new pg.Connection(),

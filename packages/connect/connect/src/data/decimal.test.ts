@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Decimal } from '@samsa/values/decimal'
 import { smallFromBase64, smallToBase64 } from '../converters/json/base64-decimal.ts'
 import { displayText, toJsonText } from '../index.ts'
@@ -10,7 +10,7 @@ const nearPowers = fc
   .tuple(fc.bigInt(0n, 80n), fc.bigInt(-3n, 3n), fc.bigInt(-2n, 2n))
   .map(([bits, factor, offset]) => (factor << bits) + offset)
 
-test('a decimal survives its text, its bytes and base64', () => {
+test('a decimal survives its text, its bytes and base64', async () => {
   const survives = (unscaled: bigint, scale: number): void => {
     const decimal = new Decimal(unscaled, scale)
     const bytes = decimal.toBytes()
@@ -28,7 +28,7 @@ test('a decimal survives its text, its bytes and base64', () => {
       bytes.length <= 6 ? [base64, Number(unscaled)] : [undefined, undefined],
     )
   }
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(nearPowers, fc.bigInt(-(2n ** 48n), 2n ** 48n)),
       fc.integer({ min: -3, max: 12 }),

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { LineBuffer } from './line-buffer.ts'
 
-test('lines and their positions do not depend on the chunks', () => {
-  fc.assert(
+test('lines and their positions do not depend on the chunks', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: fc.constantFrom('a', 'ü', '😀', '\r', '\n'), size: 'medium' }),
       fc.integer({ min: 1, max: 9 }),

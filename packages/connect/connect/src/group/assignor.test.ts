@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { assignWork } from './assignor.ts'
 import type { Member, Plan } from './assignor.ts'
 import { workId } from './work.ts'
@@ -12,8 +12,8 @@ const membersAfter = ({ shares }: Plan): Member[] =>
 const round = (count: number, members: readonly Member[], previous?: Plan, nowMs = 0) =>
   assignWork({ nowMs, maxDelayMs: 100, configured: new Set(tasks(count)), members, previous })
 
-test('from any state, work is only assigned when no worker has it, and two rounds balance it', () => {
-  fc.assert(
+test('from any state, work is only assigned when no worker has it, and two rounds balance it', async () => {
+  await fc.assert(
     fc.property(
       fc.nat(12),
       fc.array(fc.subarray(tasks(12)), { minLength: 1, maxLength: 5 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RecordPacker, RecordUnpacker } from './packed-records.ts'
 
 const data = fc.option(fc.oneof(fc.string(), fc.string({ unit: 'binary' }), fc.uint8Array()))
@@ -16,9 +16,9 @@ const record = fc.record({
 const bytesOf = (given: string | Uint8Array | null): Buffer | null =>
   given === null ? null : Buffer.from(given)
 
-test('records arrive unchanged, also when the packer is used again', () => {
+test('records arrive unchanged, also when the packer is used again', async () => {
   const packer = new RecordPacker()
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record), (records) => {
       for (const input of records) packer.add(input, input.timestamp, input.offset)
       const unpacker = new RecordUnpacker(structuredClone(packer.take()))

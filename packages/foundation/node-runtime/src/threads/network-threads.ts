@@ -12,7 +12,7 @@ const RETRY_MS = 10_000
 /** This much TLS in a second takes a tenth to a third of the event loop's time. */
 const BUSY_LOOP_BYTES = 128 * 1024 * 1024
 
-/** Node can move a socket to another thread from 24.20 on, but not on Windows. */
+/** Node can move a socket to another thread, but not on Windows. */
 function canMoveSockets(): boolean {
   const isTransfer = ({ description }: symbol): boolean =>
     description === 'messaging_transfer_symbol'
@@ -72,7 +72,7 @@ export class NetworkThreads {
     if (this.#canMoveSockets !== undefined) return this.#canMoveSockets
     this.#canMoveSockets = canMoveSockets()
     if (!this.#canMoveSockets)
-      logger.warn('TLS stays on the event loop: network threads need Node 24.20, and not Windows')
+      logger.warn('TLS stays on the event loop: this system cannot move a socket to a thread')
     return this.#canMoveSockets
   }
 

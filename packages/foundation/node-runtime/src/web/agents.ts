@@ -66,8 +66,6 @@ export function createLibraryAgents(endpoint: string | undefined): {
   const options = { keepAlive: true, maxSockets: 50 }
   const url = URL.parse(endpoint ?? '')
   const proxy = url && chooseProxy(url)
-  if (proxy && url.protocol === 'http:' && /^(2[23]|24\.[0-4])\./.test(process.versions.node))
-    throw new TypeError(`A proxy for ${url.origin} needs Node 24.5. Or add the host to NO_PROXY`)
   // Only Node itself can rewrite a library's plain requests for a proxy. Tinyproxy closes after
   // each response without saying so, and a library cannot repeat an upload from a stream.
   const proxied = proxy && { proxyEnv: { HTTP_PROXY: proxy.href } }

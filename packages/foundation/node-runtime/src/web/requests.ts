@@ -1,9 +1,8 @@
 // What every HTTP request has, whatever carries it: a deadline, a size limit and redirects.
-import { setMaxListeners } from 'node:events'
 import type { ClientRequest, IncomingMessage } from 'node:http'
 import { unlessAborted } from '@samsa/ports'
 import type { Clock, WebRequest, WebResponse } from '@samsa/ports'
-import { unlessThrown, urlAuthorization } from '@samsa/stdx'
+import { urlAuthorization } from '@samsa/stdx'
 
 /** A request with its defaults. The signal also aborts at the deadline. */
 export interface Attempt extends WebRequest {
@@ -32,9 +31,6 @@ export async function sendRequest(
   const abort = (): void => ending.abort(signal?.reason)
   const expire = (): void => ending.abort(new Error(`no response within ${timeoutMs} ms`))
   const timer = timeoutMs === Infinity ? undefined : clock.after(timeoutMs, expire)
-  // Many requests may share a signal, and Node 22 would warn about its eleventh listener.
-  // It throws for the signals of jsdom.
-  if (signal !== undefined) unlessThrown(() => setMaxListeners(0, signal))
   signal?.addEventListener('abort', abort)
   try {
     const attempt = { ...request, method, isRepeatable, signal: ending.signal }

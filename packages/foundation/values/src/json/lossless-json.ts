@@ -1,24 +1,15 @@
 // JSON as plain objects, with exact numbers. The runtime's own parser builds those the fastest.
 import { hiddenField } from '../hidden-field.ts'
 
-/** TypeScript's library lacks the source text access of ES2026. */
-const json = JSON as unknown as {
-  rawJSON(text: string): unknown
-  parse(
-    text: string,
-    revive: (this: object, key: string, value: unknown, context: { source?: string }) => unknown,
-  ): unknown
-}
-
 /** A value that `JSON.stringify` writes as this text, which must be a JSON number or literal. */
-export const rawJson = (text: string): unknown => json.rawJSON(text)
+export const rawJson = (text: string): unknown => JSON.rawJSON(text)
 
 /** `JSON.parse`, with the result of `revive` in the place of each number. Throws a SyntaxError. */
 export function reviveNumbers(
   text: string,
   revive: (source: string, value: number, key: string, holder: object) => unknown,
 ): unknown {
-  return json.parse(text, function (key, value, { source = '' }) {
+  return JSON.parse(text, function (this: object, key, value: unknown, { source = '' }) {
     return typeof value === 'number' ? revive(source, value, key, this) : value
   })
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { JsonOutput, quoteAsJackson } from './output.ts'
 
 test('only the escapes with letters and surrogates differ from those of JSON.stringify', () => {
@@ -12,7 +12,7 @@ test('only the escapes with letters and surrogates differ from those of JSON.str
   assert.equal(quoteAsJackson('😀'), '"\\uD83D\\uDE00"')
 })
 
-test('integers and strings have the bytes of their text, while the buffer grows and shrinks', () => {
+test('integers and strings have the bytes of their text, while the buffer grows and shrinks', async () => {
   const output = new JsonOutput(quoteAsJackson)
   const check = (values: readonly (number | string)[]): void => {
     output.clear()
@@ -47,5 +47,5 @@ test('integers and strings have the bytes of their text, while the buffer grows 
     fc.string({ unit: 'binary-ascii' }),
     fc.string({ unit: 'binary', size: 'medium' }),
   )
-  fc.assert(fc.property(fc.array(value), check))
+  await fc.assert(fc.property(fc.array(value), check))
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { isUtf8 } from 'node:buffer'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { jsonLabel } from './label.ts'
 import { MemberNames } from './member-names.ts'
 import { JsonScanner } from './scanner.ts'
@@ -37,7 +37,7 @@ const reprint = (text: string, dialect?: JsonDialect): string =>
   printJsonNode(parseJsonNode(text, dialect))
 const following = fc.constantFrom('', '}', '"}', '1]', 'e', 'l', '.5', ' ')
 
-test('it accepts the texts that JSON.parse accepts, and finds the same values', () => {
+test('it accepts the texts that JSON.parse accepts, and finds the same values', async () => {
   const edits = fc.constantFrom(
     '',
     '\\u00e',
@@ -59,7 +59,7 @@ test('it accepts the texts that JSON.parse accepts, and finds the same values', 
     const printed = readAll(text, (json) => printJsonNode(readJsonNode(json)), rest)
     assert.equal(typeof printed === 'string' ? normalize(printed) : printed, expected)
   })
-  fc.assert(property, RUNS)
+  await fc.assert(property, RUNS)
 })
 
 test('a string must be UTF-8 with valid escapes and without control characters', () => {
@@ -78,7 +78,7 @@ test('a string must be UTF-8 with valid escapes and without control characters',
   }
 })
 
-test('a short number is the double that JSON.parse returns', () => {
+test('a short number is the double that JSON.parse returns', async () => {
   const read = (text: string, allowsFraction?: boolean): number =>
     JsonScanner.of(text).shortNumber(allowsFraction)
   const texts = ['-12.5', '-0', '1e3', '1E3', '01', '1.', '-', '9007199254740993']
@@ -92,7 +92,7 @@ test('a short number is the double that JSON.parse returns', () => {
     const value = readAll(Buffer.from(text), (json) => json.shortNumber(), rest)
     if (value !== INVALID) assert.equal(value, JSON.parse(text))
   })
-  fc.assert(property, RUNS)
+  await fc.assert(property, RUNS)
 })
 
 test('a tree keeps digits, the order of names, and half a surrogate pair', () => {

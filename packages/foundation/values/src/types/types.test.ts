@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Decimal } from '../decimal.ts'
 import {
   connectJsonType,
@@ -79,9 +79,9 @@ test('other objects with a schema and a payload are no envelopes', () => {
   assert.ok(!isConnectEnvelope({ schema: { type: 'object' }, payload: 1 }))
 })
 
-test('a time is the same in each stored form', () => {
+test('a time is the same in each stored form', async () => {
   const forms = ['int64', 'string', 'struct'].map((type) => ({ type }) as DataType)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt(-(2n ** 31n), 2n ** 31n), (count) => {
       for (const kind of ['date', 'time', 'timestamp', 'duration'] as const) {
         const logical: TimeType = { kind, unit: kind === 'date' ? 'days' : 'millis' }

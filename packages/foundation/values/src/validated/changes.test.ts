@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import * as v from 'valibot'
 import { z } from 'zod'
 import { printPath, toJsonForm } from './plain-data.ts'
@@ -87,7 +87,10 @@ const ambiguous: Fields = {
 }
 
 /** Checks records with some of the fields, at several depths. */
-function forRecords(fields: Fields, check: (topic: Topic, input: unknown) => void): void {
+async function forRecords(
+  fields: Fields,
+  check: (topic: Topic, input: unknown) => void,
+): Promise<void> {
   const pick = <At extends 0 | 1>(names: string[], at: At) =>
     Object.fromEntries(names.map((name) => [name, fields[name]![at]]))
   const records = fc
@@ -102,11 +105,11 @@ function forRecords(fields: Fields, check: (topic: Topic, input: unknown) => voi
     const topic = topicOf(z.object({ one: item.optional(), many: z.array(item) }))
     check(topic, JSON.parse(JSON.stringify(record)))
   })
-  fc.assert(property, { seed: 1, numRuns: 100 })
+  await fc.assert(property, { seed: 1, numRuns: 100 })
 }
 
-test('a copy of a received value arrives as that value, or is refused', () => {
-  forRecords({ ...convertible, ...ambiguous }, ({ validator, pass }, input) => {
+test('a copy of a received value arrives as that value, or is refused', async () => {
+  await forRecords({ ...convertible, ...ambiguous }, ({ validator, pass }, input) => {
     const received = validator.parse(input)
     assert.deepEqual(pass(received), received)
     try {
@@ -117,15 +120,15 @@ test('a copy of a received value arrives as that value, or is refused', () => {
   })
 })
 
-test('no copy is refused for a codec or a transform that only tidies', () => {
-  forRecords({ ...codecs, ...harmless }, ({ validator, pass }, input) => {
+test('no copy is refused for a codec or a transform that only tidies', async () => {
+  await forRecords({ ...codecs, ...harmless }, ({ validator, pass }, input) => {
     const received = validator.parse(input)
     assert.deepEqual(pass(structuredClone(received)), received)
   })
 })
 
-test('no input is refused for a transform that converts a type or tidies', () => {
-  forRecords({ ...harmless, ...convertible }, ({ validator, pass }, input) => {
+test('no input is refused for a transform that converts a type or tidies', async () => {
+  await forRecords({ ...harmless, ...convertible }, ({ validator, pass }, input) => {
     assert.deepEqual(pass(input), validator.read(input))
   })
 })

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { javaDouble } from '@samsa/values/decimal'
 import { ConfigException } from './config-exception.ts'
 import { parseValue } from './value.ts'
 
-test('integers are exact as text and limited as numbers', () => {
-  fc.assert(
+test('integers are exact as text and limited as numbers', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (exact) => {
       const parsed = parseValue('k', 'LONG', ` ${exact} `)
       assert.equal(parsed.text, exact.toString())

@@ -33,7 +33,7 @@ function surrounded(bytes: Uint8Array): Uint8Array {
   return wide.subarray(32, 32 + bytes.length)
 }
 
-test('compiled and interpreted codecs agree on every message at every version', () => {
+test('compiled and interpreted codecs agree on every message at every version', async () => {
   assert.equal(schemas.length, 279)
   for (const schema of schemas) {
     for (const version of listVersions(schema)) {
@@ -53,12 +53,12 @@ test('compiled and interpreted codecs agree on every message at every version', 
         )
         assert.deepEqual(Buffer.concat(encodeMessage(schema, version, message)), encoded)
       })
-      fc.assert(property, { numRuns: RUNS })
+      await fc.assert(property, { numRuns: RUNS })
     }
   }
 })
 
-test('malformed bytes raise nothing but ProtocolError, and both decoders reject the same', () => {
+test('malformed bytes raise nothing but ProtocolError, and both decoders reject the same', async () => {
   for (const schema of schemas) {
     for (const version of listVersions(schema)) {
       const input = arbitraryInput(buildPlan(schema, version))
@@ -86,7 +86,7 @@ test('malformed bytes raise nothing but ProtocolError, and both decoders reject 
           else assert.deepEqual(inSteps, expected)
         },
       )
-      fc.assert(property, { numRuns: RUNS })
+      await fc.assert(property, { numRuns: RUNS })
     }
   }
 })

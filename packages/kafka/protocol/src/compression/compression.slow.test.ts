@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import lz4 from 'lz4-napi'
 import snappy from 'snappy'
 import { gzipSync } from 'node:zlib'
@@ -31,9 +31,9 @@ function large(): Buffer {
 
 describe('every codec', () => {
   for (const type of compressionTypes) {
-    test(`${type}: decompression returns the original bytes`, () => {
+    test(`${type}: decompression returns the original bytes`, async () => {
       const into = new DecompressionBuffer(16)
-      fc.assert(
+      await fc.assert(
         fc.property(data, (bytes) => {
           const packed = compress(type, bytes)
           assert.deepEqual(Buffer.from(decompress(type, packed, { maxBytes: MAX_BYTES })), bytes)
@@ -64,10 +64,10 @@ describe('every codec', () => {
       assert.equal(decompress(type, bomb, { maxBytes: 4_000_000 }).length, 4_000_000)
     })
 
-    test(`${type}: changed or truncated input results in a CompressionError or other data`, () => {
+    test(`${type}: changed or truncated input results in a CompressionError or other data`, async () => {
       const into = new DecompressionBuffer()
       const packed = Buffer.from(compress(type, large().subarray(0, 90_000)))
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.array(fc.tuple(fc.nat(packed.length - 1), fc.nat(255)), { maxLength: 6 }),
           fc.nat(packed.length),
@@ -87,8 +87,8 @@ describe('every codec', () => {
       )
     })
 
-    test(`${type}: random input`, () => {
-      fc.assert(
+    test(`${type}: random input`, async () => {
+      await fc.assert(
         fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
           try {
             decompress(type, bytes, { maxBytes: 1_000_000 })

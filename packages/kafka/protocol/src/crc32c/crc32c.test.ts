@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { crc32c, useCrc32c } from './crc32c.ts'
 import { crc32cSlicing } from './slicing.ts'
 
@@ -19,11 +19,11 @@ test('known vectors (RFC 3720, B.4, and the check value)', () => {
   }
 })
 
-test('all implementations agree for ranges and seeds', () => {
+test('all implementations agree for ranges and seeds', async () => {
   // Large enough to load the native module; from then on it takes smaller ones, too.
   const large = Uint8Array.from({ length: 5000 }, (_, index) => (index * 7) & 0xff)
   assert.equal(crc32c(large), crc32cSlicing(large, 0, large.length, 0))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 700 }), fc.nat(700), fc.nat(700), (bytes, a, b) => {
       const [start, end] = [Math.min(a, b, bytes.length), Math.min(Math.max(a, b), bytes.length)]
       const whole = crc32cSlicing(bytes, 0, bytes.length, 0)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { crc32 } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { compress } from '../compression/codec.ts'
 import { compressionIdOf } from '../compression/compression-type.ts'
 import type { CompressionType } from '../compression/compression-type.ts'
@@ -99,9 +99,9 @@ test('the LogAppendTime of a wrapper is the time of its messages', () => {
   )
 })
 
-test('changed bytes are a CorruptBatchError, or leave the offset or size changed', () => {
+test('changed bytes are a CorruptBatchError, or leave the offset or size changed', async () => {
   const good = message(1, 5, 'key', Buffer.from('value'))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(good.length - 1), fc.integer({ min: 1, max: 255 }), (at, change) => {
       const changed = Buffer.from(good)
       changed[at] = (changed[at] ?? 0) ^ change

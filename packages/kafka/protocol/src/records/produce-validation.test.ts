@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   buildBatch,
   compressionTypes,
@@ -196,9 +196,9 @@ describe('the log validator', () => {
     }
   })
 
-  test('a batch with changed bytes and a valid CRC is either readable or rejected', () => {
+  test('a batch with changed bytes and a valid CRC is either readable or rejected', async () => {
     const change = fc.tuple(fc.nat(), fc.nat(255))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...compressionTypes),
         fc.constantFrom('producer', ...compressionTypes),
@@ -224,8 +224,8 @@ describe('the log validator', () => {
     )
   })
 
-  test('random bytes', () => {
-    fc.assert(
+  test('random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (random) => {
         assert.notEqual(validateProducedBatch(random, defaults).errorCode, 0)
       }),
@@ -252,9 +252,9 @@ describe('a summary from another thread', () => {
   })
   const damagedAt = fc.option(fc.nat(), { freq: 2 })
 
-  test('never changes the outcome, also for damaged batches', () => {
+  test('never changes the outcome, also for damaged batches', async () => {
     const codec = fc.constantFrom(...compressionTypes)
-    fc.assert(
+    await fc.assert(
       fc.property(codec, records, topic, damagedAt, (compression, sent, rules, at) => {
         const bytes = buildBatch({ compression }, sent)
         if (at !== null) bytes[at % bytes.length]! ^= 1

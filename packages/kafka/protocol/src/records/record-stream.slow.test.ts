@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   buildBatch,
   compressionTypes,
@@ -51,7 +51,7 @@ function bomb(
 }
 
 describe('records walked while they are decompressed', () => {
-  test('are those that a cursor finds', () => {
+  test('are those that a cursor finds', async () => {
     const text = fc.option(fc.string({ maxLength: 300 }), { nil: null })
     const header = fc.record({ key: fc.string({ maxLength: 10 }), value: fc.constant(null) })
     const record = fc.record({
@@ -60,7 +60,7 @@ describe('records walked while they are decompressed', () => {
       timestamp: fc.nat(),
       headers: fc.array(header, { maxLength: 3 }),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...packed),
         fc.array(record, { minLength: 1, maxLength: 40 }),
@@ -94,9 +94,9 @@ describe('records walked while they are decompressed', () => {
     )
   })
 
-  test('changed bytes are an error or records, and the same as for a cursor', () => {
+  test('changed bytes are an error or records, and the same as for a cursor', async () => {
     const change = fc.tuple(fc.nat(), fc.nat(255))
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...compressionTypes),
         fc.array(change, { minLength: 1, maxLength: 4 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import {
   BatchBuilder,
   BatchReader,
@@ -48,9 +48,9 @@ function plain(value: Uint8Array | string | null | undefined): string | null {
 }
 
 describe('a batch', () => {
-  test('contains the appended records', () => {
+  test('contains the appended records', async () => {
     const into = new DecompressionBuffer()
-    fc.assert(
+    await fc.assert(
       fc.property(options, records, (chosen, written) => {
         const batch = new RecordBatch(buildBatch(chosen, written))
         assert.equal(batch.isCrcValid, true)
@@ -109,9 +109,9 @@ describe('a batch', () => {
     }
   })
 
-  test('changed bytes are either read or rejected, and walk and cursor agree', () => {
+  test('changed bytes are either read or rejected, and walk and cursor agree', async () => {
     const walk = new RecordWalk()
-    fc.assert(
+    await fc.assert(
       fc.property(
         records,
         fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 5 }),
@@ -135,8 +135,8 @@ describe('a batch', () => {
     )
   })
 
-  test('changed compressed bytes are either read or rejected', () => {
-    fc.assert(
+  test('changed compressed bytes are either read or rejected', async () => {
+    await fc.assert(
       fc.property(
         options,
         records,
@@ -203,8 +203,8 @@ describe('a batch', () => {
 })
 
 describe('the builder', () => {
-  test('reports sizes in advance', () => {
-    fc.assert(
+  test('reports sizes in advance', async () => {
+    await fc.assert(
       fc.property(records, (written) => {
         const builder = new BatchBuilder({}, 1)
         for (const one of written) {
@@ -258,8 +258,8 @@ describe('the reader', () => {
     }
   })
 
-  test('random bytes', () => {
-    fc.assert(
+  test('random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (random) => {
         const reader = new BatchReader(random)
         for (let batch = reader.next(); batch !== undefined; batch = reader.next())
@@ -344,10 +344,10 @@ test('the benchmark runs', () => {
   assert.ok(measured.every(({ nsPerCall }) => nsPerCall > 0))
 })
 
-test('headers that were encoded once give the same batch and the same size', () => {
+test('headers that were encoded once give the same batch and the same size', async () => {
   const value = fc.oneof(fc.constant(null), fc.string({ unit: 'binary' }), fc.uint8Array())
   const lists = fc.array(fc.record({ key: fc.string({ unit: 'binary' }), value }))
-  fc.assert(
+  await fc.assert(
     fc.property(lists, (headers) => {
       const encoded = encodeHeaders(headers)
       assert.deepEqual(

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decodeMetricPoints, encodeMetricPoints } from './otlp-metrics.ts'
 import type { MetricPoint } from './otlp-metrics.ts'
 
@@ -24,8 +24,8 @@ const anyPoints = fc.array(
   ),
 )
 
-test('OTLP metrics are read as they were written', () => {
-  fc.assert(
+test('OTLP metrics are read as they were written', async () => {
+  await fc.assert(
     fc.property(anyPoints, (points) =>
       assert.deepEqual(decode(encodeMetricPoints(points, 1, 1_800_000_000_000)), points),
     ),

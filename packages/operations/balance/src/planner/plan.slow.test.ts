@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { partitionName, Prng } from '@samsa/stdx'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { BalancePlan, BrokerLoad, BrokerModel, ClusterModel, PartitionModel } from './model.ts'
 import { planBalance } from './plan.ts'
 
@@ -162,8 +162,8 @@ const models = fc.integer({ min: 2, max: 7 }).chain((count) => {
 })
 const runs = { numRuns: Number(process.env['PLANNER_RUNS'] ?? 50) }
 
-test('no plan overloads a broker, loses a replica or moves a pinned partition for a soft goal, and a second plan is empty', () => {
-  fc.assert(
+test('no plan overloads a broker, loses a replica or moves a pinned partition for a soft goal, and a second plan is empty', async () => {
+  await fc.assert(
     fc.property(models, (model) => {
       const plan = planBalance(model)
       for (const {
@@ -198,8 +198,8 @@ test('no plan overloads a broker, loses a replica or moves a pinned partition fo
   )
 })
 
-test('with enough room, leaving brokers are emptied and each partition is in as many racks as possible', () => {
-  fc.assert(
+test('with enough room, leaving brokers are emptied and each partition is in as many racks as possible', async () => {
+  await fc.assert(
     fc.property(models, ({ brokers: limited, partitions }) => {
       const brokers = limited.map(({ id, rack, role }) => ({ id, rack, role }))
       const open = brokers.filter(({ role }) => role === 'open')

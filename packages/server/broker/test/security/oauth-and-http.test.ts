@@ -152,7 +152,7 @@ test('a client exchanges a signed assertion for a token, and reports the error o
     ),
     'sasl.oauthbearer.assertion.private.key.file': file(
       'key.pem',
-      String(privateKey.export({ format: 'pem', type: 'pkcs8' })),
+      privateKey.export({ format: 'pem', type: 'pkcs8' }),
     ),
   })
   await setPasswordOfAlice(settings())

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import type { Partitions } from '../consumer/partitions.ts'
 import type { Assignor, AssignorInput, AssignorMember } from './assignor.ts'
 import * as range from './range.ts'
@@ -158,8 +158,8 @@ function checkComplete(step: Step, made: ReadonlyMap<string, Partitions>): void 
   assert.equal(owners.size, expected)
 }
 
-test('every partition has one owner, which subscribes to its topic', () => {
-  fc.assert(
+test('every partition has one owner, which subscribes to its topic', async () => {
+  await fc.assert(
     fc.property(
       scene,
       scene,
@@ -180,8 +180,8 @@ test('every partition has one owner, which subscribes to its topic', () => {
   )
 })
 
-test('uniform: with equal subscriptions loads differ by at most one, and no partition moves unnecessarily', () => {
-  fc.assert(
+test('uniform: with equal subscriptions loads differ by at most one, and no partition moves unnecessarily', async () => {
+  await fc.assert(
     fc.property(scene, fc.integer({ min: 1, max: 9 }), (before, memberCount) => {
       const step = stepOf(before, true)
       const first = assignUniformly(buildInput(step, new Map()))

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ConsumerProtocolSubscription, encodeMessage } from '@samsa/protocol'
 import type { ConsumerGroupHeartbeatRequest } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ScriptedHost } from '../../test/scripted-host.ts'
 import { defaultGroupSettings } from '../group-settings.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
@@ -351,10 +351,10 @@ function checkHost(host: ScriptedHost, group: ConsumerGroup): void {
       assert.ok(host.timers.has(`session:1:g:${memberId}`), `${memberId} has no session`)
 }
 
-test('a loaded coordinator equals the one that wrote the log, and no partition has two owners', () => {
+test('a loaded coordinator equals the one that wrote the log, and no partition has two owners', async () => {
   let compared = 0
   let mixed = 0
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 100 }), (steps) => {
       const model = new Model()
       for (const action of steps) {
@@ -380,8 +380,8 @@ test('a loaded coordinator equals the one that wrote the log, and no partition h
   )
 })
 
-test('without further changes the group becomes stable and owns every partition', () => {
-  fc.assert(
+test('without further changes the group becomes stable and owns every partition', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 60 }), (steps) => {
       const model = new Model()
       for (const action of steps) action(model)

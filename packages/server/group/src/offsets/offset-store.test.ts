@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ZERO_UUID } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { OffsetStore } from './offset-store.ts'
 
 const KEYS = ['t', 'u'].flatMap((topic) =>
@@ -21,8 +21,8 @@ const step = fc.record({
   producerId: fc.constantFrom(NO_PRODUCER, 0, 1),
 })
 
-test('the store equals a list of its records, of which the last committed one counts', () => {
-  fc.assert(
+test('the store equals a list of its records, of which the last committed one counts', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const store = new OffsetStore()
       let records: { key: (typeof KEYS)[number]; producerId: number; offset: number }[] = []

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ZERO_UUID } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { PartitionOffsets } from './partition-offsets.ts'
 import type { CommittedOffset } from './partition-offsets.ts'
 
@@ -19,8 +19,8 @@ const committed = fc.record<CommittedOffset>(
 )
 const step = fc.tuple(fc.oneof(fc.nat(4), fc.nat()), fc.option(committed))
 
-test('the offsets of a topic equal a map with sorted keys', () => {
-  fc.assert(
+test('the offsets of a topic equal a map with sorted keys', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
       const offsets = new PartitionOffsets('old')
       const model = new Map<number, CommittedOffset>()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { errorCodes as code } from '@samsa/protocol'
 import { ScriptedHost } from '../../test/scripted-host.ts'
 import { assignShares } from '../assignors/simple.ts'
@@ -119,7 +119,7 @@ test('a share group is deleted only after its state', () => {
   assert.equal(host.loadedShard().group('g'), undefined)
 })
 
-test('the assignor of share groups leaves no member and no partition out, and keeps the balance', () => {
+test('the assignor of share groups leaves no member and no partition out, and keeps the balance', async () => {
   const step = fc.tuple(
     fc.uniqueArray(fc.nat(12), { minLength: 1 }),
     fc.integer({ min: 1, max: 9 }),
@@ -145,5 +145,5 @@ test('the assignor of share groups leaves no member and no partition out, and ke
       assert.ok(lists.flat().length <= count * Math.ceil(ids.length / count))
     }
   })
-  fc.assert(property, { numRuns: 300 })
+  await fc.assert(property, { numRuns: 300 })
 })

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { buildBatch, buildEndTxnMarker, RecordBatch } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BatchFilter } from './batch-filter.ts'
 import type { BatchFilterOptions } from './batch-filter.ts'
 import { OffsetMap } from './offset-map.ts'
@@ -36,12 +36,12 @@ function filterOver(
   })
 }
 
-test('a batch that is read piece by piece is cleaned like any other', () => {
+test('a batch that is read piece by piece is cleaned like any other', async () => {
   const record = fc.record({
     key: fc.option(fc.nat(5), { nil: null, freq: 20 }),
     isTombstone: fc.nat(9).map((value) => value === 0),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(record, { minLength: 1, maxLength: 6 }),
       fc.array(fc.tuple(fc.nat(5), fc.nat(9)), { maxLength: 4 }),

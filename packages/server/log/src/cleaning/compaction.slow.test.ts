@@ -4,7 +4,7 @@ import { Rejection } from '@samsa/protocol'
 import { readCommitted, foldState } from '@samsa/sim'
 import type { VisibleRecord } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { LogWorld } from '../../test/log-world.ts'
 
 const RETENTION_MS = 100
@@ -308,8 +308,8 @@ class Model {
   }
 }
 
-test('after any cleaning, interruption and recovery, readers get the same state and no aborted records', () => {
-  fc.assert(
+test('after any cleaning, interruption and recovery, readers get the same state and no aborted records', async () => {
+  await fc.assert(
     fc.property(steps, (script) => {
       const model = new Model()
       for (const step of script) model.run(step)

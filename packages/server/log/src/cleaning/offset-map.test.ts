@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BYTES_PER_SLOT, KEYS_TOGETHER, OffsetMap, offsetMapSlots } from './offset-map.ts'
 
 function emptyMap(slots: number): OffsetMap {
@@ -18,9 +18,9 @@ function find(map: OffsetMap, bytes: Uint8Array, at: number, length: number): nu
   return map.results()[0]
 }
 
-test('it behaves like a Map: when nearly full, with offsets beyond 32 bits, and after its state was cloned', () => {
+test('it behaves like a Map: when nearly full, with offsets beyond 32 bits, and after its state was cloned', async () => {
   const operation = fc.record({ key: fc.nat(30), offset: fc.nat(2 ** 53 - 2) })
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(operation, { maxLength: 200 }),
       fc.constantFrom(37, 41, 1009),
@@ -73,8 +73,8 @@ test('a key that occurs several times in one put has its last offset', () => {
   }
 })
 
-test('the marks of the last offset of each key agree with the look-up', () => {
-  fc.assert(
+test('the marks of the last offset of each key agree with the look-up', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(20), { maxLength: 600 }), fc.nat(1000), (keys, firstOffset) => {
       const slots = 1009
       const marks = { bits: new SharedArrayBuffer(Math.ceil((keys.length + 1) / 8)), firstOffset }

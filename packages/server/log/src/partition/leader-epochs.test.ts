@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MemoryDisk } from '@samsa/sim'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { LeaderEpochs } from './leader-epochs.ts'
 
 /** The epoch of each offset, as a list that is easy to believe. */
@@ -45,7 +45,7 @@ test('end offsets by epoch agree with a list of the epoch of every record, also 
     { minLength: 1, maxLength: 30 },
   )
   await fc.assert(
-    fc.asyncProperty(steps, async (script) => {
+    fc.property(steps, async (script) => {
       const disk = new MemoryDisk()
       disk.makeDirectory('/log')
       const fail = (error: Error): never => {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { readBatches } from '@samsa/protocol'
 import { Prng } from '@samsa/stdx'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { LogWorld } from '../../test/log-world.ts'
 import type { PartitionLog } from '../index.ts'
 
@@ -227,8 +227,8 @@ class Model {
   }
 }
 
-test('a log equals the list of its appended records after rolls, truncations, crashes and loss of power', () => {
-  fc.assert(
+test('a log equals the list of its appended records after rolls, truncations, crashes and loss of power', async () => {
+  await fc.assert(
     fc.property(steps, (script) => {
       const model = new Model()
       for (const step of script) model.run(step)

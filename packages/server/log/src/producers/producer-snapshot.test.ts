@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ProducerEntry } from './producer-entry.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts'
 
@@ -66,8 +66,8 @@ test("Apache Kafka's snapshot reads as its own tool prints it, and is written ba
   )
 })
 
-test('a snapshot reads back, and any damage is noticed', () => {
-  fc.assert(
+test('a snapshot reads back, and any damage is noticed', async () => {
+  await fc.assert(
     fc.property(
       fc.uniqueArray(fixtures, { selector: ({ producerId }) => producerId, maxLength: 20 }),
       fc.nat(),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { ProducerEntry } from './producer-entry.ts'
 import type { BatchMetadata } from './producer-entry.ts'
 import { ProducerTable } from './producer-table.ts'
@@ -24,8 +24,8 @@ const append = fc.record({
   batches: fc.array(batch, { maxLength: 7 }),
 })
 
-test('the table equals a map of producers, each with the last five batches of its epoch', () => {
-  fc.assert(
+test('the table equals a map of producers, each with the last five batches of its epoch', async () => {
+  await fc.assert(
     fc.property(fc.array(append, { maxLength: 20 }), (appends) => {
       const table = new ProducerTable()
       const model = new Map<number, { producerEpoch: number; batches: BatchMetadata[] }>()

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DiskLatency } from './disk-latency.ts'
 import type { TimedCall } from './disk-latency.ts'
 
@@ -54,7 +54,7 @@ test('slow calls one after another move leaders, and so does one that hangs', ()
   )
 })
 
-test('leaders do not return before the disk has been fast for a while', () => {
+test('leaders do not return before the disk has been fast for a while', async () => {
   const ms = fc.integer({ min: 1, max: 50 }).map((steps) => steps * STEP_MS)
-  fc.assert(fc.property(fc.array(fc.tuple(ms, ms)), (calls) => void ailingFromMs(calls)))
+  await fc.assert(fc.property(fc.array(fc.tuple(ms, ms)), (calls) => void ailingFromMs(calls)))
 })

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BatchReader, Rejection } from '@samsa/protocol'
 import { LogWorld } from '../../test/log-world.ts'
 
@@ -164,8 +164,8 @@ class History {
   }
 }
 
-test('producers, transactions, epochs and indexes are rebuilt from the batches if their files are lost or damaged', () => {
-  fc.assert(
+test('producers, transactions, epochs and indexes are rebuilt from the batches if their files are lost or damaged', async () => {
+  await fc.assert(
     fc.property(steps, damages, (script, harm) => {
       const history = new History()
       for (const step of script) history.run(step)
@@ -183,8 +183,8 @@ test('producers, transactions, epochs and indexes are rebuilt from the batches i
   )
 })
 
-test('the derived state is the same after a clean stop, and after a kill of a partly flushed log', () => {
-  fc.assert(
+test('the derived state is the same after a clean stop, and after a kill of a partly flushed log', async () => {
+  await fc.assert(
     fc.property(steps, steps, fc.boolean(), (first, second, isClean) => {
       const history = new History()
       for (const script of [first, second]) {
@@ -202,7 +202,7 @@ test('the derived state is the same after a clean stop, and after a kill of a pa
   )
 })
 
-test('a follower knows the transactions as its leader does, however many batches it appends at once', () => {
+test('a follower knows the transactions as its leader does, however many batches it appends at once', async () => {
   const listTransactions = ({ log, disk, path }: LogWorld): object => {
     log.updateHighWatermark(log.logEndOffset)
     const indexes = disk.list(path).filter((name) => name.endsWith('.txnindex'))
@@ -211,7 +211,7 @@ test('a follower knows the transactions as its leader does, however many batches
     )
     return { lastStableOffset: log.lastStableOffset, entries: entries.toString('hex') }
   }
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 40 }), (script, batchesAtOnce) => {
       const history = new History()
       for (const step of script) history.run(step)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { MemoryDisk } from '@samsa/sim'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { IndexFile } from './index-file.ts'
 import { OffsetIndex } from './offset-index.ts'
 import { TIME_ENTRIES, TimeIndex } from './time-index.ts'
@@ -35,8 +35,8 @@ function indexFile(): { disk: MemoryDisk; file: IndexFile } {
   return { disk, file: new IndexFile(disk, { path: '/log' }, { base: '', suffix: '' }, 'index') }
 }
 
-test('offset index: look-ups, truncations and reloaded entries agree with a list', () => {
-  fc.assert(
+test('offset index: look-ups, truncations and reloaded entries agree with a list', async () => {
+  await fc.assert(
     fc.property(entries, fc.nat(1000), fc.nat(1000), (list, first, second) => {
       const { disk, file } = indexFile()
       const index = new OffsetIndex(file, BASE, 8 * 400)
@@ -73,12 +73,12 @@ test('offset index: look-ups, truncations and reloaded entries agree with a list
   )
 })
 
-test('time index: only increasing timestamps are kept; look-ups and truncations agree with a list', () => {
+test('time index: only increasing timestamps are kept; look-ups and truncations agree with a list', async () => {
   const noted = fc.array(
     fc.tuple(fc.integer({ min: -1, max: 1000 }), fc.integer({ min: 1, max: 9 })),
     { maxLength: 100 },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(noted, fc.integer({ min: -2, max: 1001 }), fc.nat(1000), (list, when, share) => {
       const { disk, file } = indexFile()
       const index = new TimeIndex(file, BASE, 12 * 400)

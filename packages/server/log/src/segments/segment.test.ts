@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { batchHeader, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, writeInt32 } from '@samsa/protocol'
 import { MemoryDisk } from '@samsa/sim'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { buildTestBatch } from '../../test/log-world.ts'
 import { OpenFiles } from '../files/open-files.ts'
 import { NO_QUEUE } from '../queue/queue-api.ts'
@@ -159,8 +159,8 @@ class Model {
   }
 }
 
-test('a segment agrees with a list of its batches after truncations, restarts and rebuilt indexes', () => {
-  fc.assert(
+test('a segment agrees with a list of its batches after truncations, restarts and rebuilt indexes', async () => {
+  await fc.assert(
     fc.property(steps, (script) => {
       const model = new Model()
       for (const step of script) model.run(step)

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 import type { ControllerContext } from '../controller/types.ts'
 import { configRecord, makeRecord } from '../records/make-record.ts'
@@ -128,8 +128,8 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 )
 
 describe('an image', () => {
-  test('is equal to the replay of its own records, and of the log that led to it', () => {
-    fc.assert(
+  test('is equal to the replay of its own records, and of the log that led to it', async () => {
+    await fc.assert(
       fc.property(
         fc.array(steps, { maxLength: 25 }),
         fc.integer({ min: 0, max: 60 }),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 import { PersistentMap } from './persistent-map.ts'
 
@@ -17,8 +17,8 @@ const key = fc.oneof(
 const change = fc.record({ key, value: fc.option(fc.integer(), { nil: undefined }) })
 
 describe('a persistent map', () => {
-  test('has the same content as a Map after any changes, and older versions do not change', () => {
-    fc.assert(
+  test('has the same content as a Map after any changes, and older versions do not change', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.array(change, { maxLength: 40 }), { maxLength: 8 }), (rounds) => {
         const plain = new Map<string, number>()
         const versions: { map: PersistentMap<string, number>; expected: Map<string, number> }[] = []

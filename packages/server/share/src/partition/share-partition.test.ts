@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { errorByCode } from '@samsa/protocol'
 import type { StateBatch } from '../state-batches.ts'
 import { ACCEPT, areWellFormed, REJECT, RELEASE, RENEW } from './acknowledgements.ts'
@@ -197,7 +197,7 @@ test('deleted, compacted and aborted records are passed over', () => {
   )
 })
 
-test('a record has one holder, is delivered until it is complete, and never again, through changes of the leader', () => {
+test('a record has one holder, is delivered until it is complete, and never again, through changes of the leader', async () => {
   const step = fc.tuple(
     fc.constantFrom('fetch', 'fetch', 'acknowledge', 'acknowledge', 'leave', 'load'),
     fc.constantFrom('a', 'b'),
@@ -250,5 +250,5 @@ test('a record has one holder, is delivered until it is complete, and never agai
     }
     assert.ok(records.every(({ isComplete }) => isComplete))
   })
-  fc.assert(property, { numRuns: 150 })
+  await fc.assert(property, { numRuns: 150 })
 })

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 import { isSetOn } from '../api/config-source.ts'
 import { parseConfig } from '../../web/text/connector-config.ts'
@@ -30,8 +30,8 @@ const json = (text: string): Payload => ({
   sizeBytes: text.length,
 })
 
-test('JSON is indented as by JSON.stringify, and keeps large integers', () => {
-  fc.assert(
+test('JSON is indented as by JSON.stringify, and keeps large integers', async () => {
+  await fc.assert(
     fc.property(
       fc.jsonValue({ maxDepth: 5 }),
       (value) => indented(JSON.stringify(value)) === JSON.stringify(value, null, 2),

@@ -15,7 +15,7 @@ export const transactionOperations: Operations<keyof TransactionsApi> = {
     input: nothing,
     async run(call) {
       const [open, producers] = await Promise.all([
-        transactionsOf(call, await allLogs(call)),
+        allLogs(call).then((logs) => transactionsOf(call, logs)),
         call.admin.listTransactions(),
       ])
       return {

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test'
 
 import { DiskError } from '@samsa/ports'
 import { Prng } from '@samsa/stdx'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 import { MemoryDisk } from './memory-disk.ts'
 import { MemoryVolume } from './memory-volume.ts'
@@ -26,7 +26,7 @@ describe('MemoryDisk', () => {
     assert.equal(file.read(into, 0, 8, 5004), 0)
   })
 
-  test('any writes and truncations have the same result as with an array', () => {
+  test('any writes and truncations have the same result as with an array', async () => {
     const step = fc.oneof(
       fc.record({
         write: fc.uint8Array({ minLength: 1, maxLength: 9000 }),
@@ -34,7 +34,7 @@ describe('MemoryDisk', () => {
       }),
       fc.record({ truncate: fc.nat(25_000) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 20 }), (steps) => {
         const file = new MemoryDisk().open('/f', { create: true })
         let model = new Uint8Array(0)

@@ -38,7 +38,9 @@ function translate(pattern: string): ReturnType<typeof toRe2> {
     return toRe2(pattern)
   } catch (error) {
     const [reason] = messageOf(error).split('\n')
-    throw new SyntaxError(`'${pattern}' is not a valid regular expression: ${reason}.`)
+    throw new SyntaxError(`'${pattern}' is not a valid regular expression: ${reason}.`, {
+      cause: error,
+    })
   }
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DoneOffsets } from './done-offsets.ts'
 
 test('only offsets before the first unfinished record can be committed', () => {
@@ -33,14 +33,14 @@ test('in order: each finished record can be committed, the last one up to the en
   assert.deepEqual([done.open, done.committable], [0, 10])
 })
 
-test('in any order: the committable offset stops at an unfinished record, and reaches the end when there is none', () => {
+test('in any order: the committable offset stops at an unfinished record, and reaches the end when there is none', async () => {
   const order = fc.integer({ min: 1, max: 60 }).chain((count) =>
     fc.shuffledSubarray(
       Array.from({ length: count }, (_, index) => index * 2),
       { minLength: count },
     ),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(order, (offsets) => {
       const done = new DoneOffsets(0)
       const open = new Set(offsets)

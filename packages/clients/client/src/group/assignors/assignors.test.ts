@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parsePartitionKey, partitionKey } from '../../topic-partition.ts'
 import type { TopicPartition } from '../../topic-partition.ts'
 import type { AssignableTopics, Assignor, MemberSubscription } from './assignor.ts'
@@ -114,7 +114,7 @@ const group = fc.record({
 for (const assignor of assignors) {
   test(`${assignor.name}: each subscribed partition has one subscribed owner, and a second rebalance changes nothing`, async () => {
     await fc.assert(
-      fc.asyncProperty(group, async ({ topics, members }) => {
+      fc.property(group, async ({ topics, members }) => {
         const assignable: AssignableTopics = new Map(
           Object.entries(topics).map(([topic, count]) => [
             topic,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { RecordBatch } from '@samsa/protocol'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { BuilderPool } from './builder-pool.ts'
 import type { Delivery } from '../delivery.ts'
 import { PartitionQueue } from './partition-queue.ts'
@@ -29,11 +29,11 @@ function readValues(batch: ProducerBatch): string[] {
   )
 }
 
-test('with any failures and retries, records are written once and in order', () => {
+test('with any failures and retries, records are written once and in order', async () => {
   // The broker accepts a batch with the next sequence number, detects duplicates and rejects all
   // others. Responses may be lost.
   const outcomes = fc.constantFrom('written', 'response lost', 'request lost')
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 1, max: 40 }), outcomes), {
         minLength: 1,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { Schema } from '../../data/schema.ts'
 import { Struct } from '../../data/value.ts'
 import type { Value } from '../../data/value.ts'
@@ -13,7 +13,7 @@ const fields = {
   bytes: Schema.bytes(),
 }
 
-test('a struct has the same JSON whichever structs were written before it', () => {
+test('a struct has the same JSON whichever structs were written before it', async () => {
   const schema = Schema.struct(fields)
   const bytes = Buffer.alloc(1)
   const row = fc.tuple(
@@ -21,7 +21,7 @@ test('a struct has the same JSON whichever structs were written before it', () =
     fc.constantFrom<Value>(0, -0, 1.5, NaN),
     fc.constantFrom<Value>(null, 1, 1n, 2n ** 60n),
   )
-  for (const values of fc.sample(row, 5000)) {
+  for (const values of await fc.sample(row, { numRuns: 5000 })) {
     bytes[0]!++
     const all = [...values, bytes]
     const members = schema.fields.map(

@@ -83,6 +83,8 @@ function checkAlone({ name, tarball: fileName }: Publication, nodes: readonly st
   const project = newProject(`alone-${basename(name)}`)
   run(project, 'npm', ...INSTALL, ...tarballs(fileName))
   checkSize(name, project)
+  if (name === '@samsa/client')
+    run(project, process.execPath, `${root}scripts/pack/keystore-program.ts`, project)
   if (name === 'samsa') {
     checkToolSettings(project)
     checkOptionalFeature(project)

@@ -93,10 +93,11 @@ export async function bundle(folder: string, target: string, banner: string): Pr
   workerModules.writeJobFiles(target)
   const code = chunks.map((chunk) => chunk.code).join('\n')
   if (code.includes(KEYSTORES.file)) {
-    // None of it is our code, and a quarter of it would be white space.
-    const minify = { compress: false, mangle: false }
+    // None of it is our code, and it would be a fifth of a client.
     const file = `${target}/${KEYSTORES.file}`
-    chunks.push(...(await write({ input: KEYSTORES.entry }, { file, minify, strict: 'auto' })))
+    chunks.push(
+      ...(await write({ input: KEYSTORES.entry }, { file, minify: true, strict: 'auto' })),
+    )
   }
   writeNotices(
     chunks.flatMap(({ moduleIds }) => moduleIds),
@@ -117,8 +118,9 @@ async function write(
     ...(isSplit && { preserveEntrySignatures: 'allow-extension' }),
     // Newer syntax is written in that of the oldest Node.
     transform: { target: `node${OLDEST_NODE}` },
-    // Each warning fails the build, and a slow machine would cause this one.
-    checks: { bundlerTimings: false },
+    // Each warning fails the build. A slow machine would cause the first of these, and the second
+    // only says that a few more files are loaded.
+    checks: { bundlerTimings: false, ineffectiveChunkOptimization: false },
     onLog(level, log) {
       throw new Error(`${level} of the bundler: ${log.message}`)
     },

@@ -71,10 +71,7 @@ export async function bundleDeclarations(
     // Rolldown would read the one of `declare`, and cannot follow its `extends` to a drive letter.
     tsconfig: false,
     checks: { pluginTimings: false },
-    plugins: [
-      ownPackages,
-      dts({ dtsInput: true, emitDtsOnly: true, tsconfig: false, generator: 'oxc' }),
-    ],
+    plugins: [ownPackages, dts({ dtsOnly: true, tsconfig: false, generator: 'oxc' })],
   })
   await build.write({ dir: target, format: 'es' })
   await build.close()

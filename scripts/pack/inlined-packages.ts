@@ -9,6 +9,7 @@ import { root } from '../command.ts'
 export const INLINED: ReadonlySet<string> = new Set([
   '@dagrejs/dagre',
   'jks-js',
+  'lru-cache',
   'node-forge',
   'properties-file',
 ])

@@ -7,6 +7,11 @@ import { cacheDir, lockCached } from '../artifacts.ts'
 import { exited, mustRun, run, start } from '../children.ts'
 import { eventually } from '../eventually.ts'
 
+/** The `java` for servers that do not run on Java 25: Cassandra 5.0, Druid 33 and Pinot 0.11. */
+export async function java17(): Promise<string> {
+  return join(await condaPackage('openjdk', '17'), 'lib/jvm/bin/java')
+}
+
 /**
  * Installs a package from conda-forge once, and returns its prefix. An installation that was
  * interrupted begins again. Rejects if `micromamba` is missing.

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 
 import { druidJars } from '../../../harness/artifacts.ts'
 import { eventually } from '../../../harness/eventually.ts'
+import { java17 } from '../../../harness/servers/server.ts'
 import type { Suite } from '../../../harness/suite.ts'
 import { Jvms, opens } from './jvms.ts'
 import { Recipe } from './recipe.ts'
@@ -47,13 +48,13 @@ export const druid: Suite = {
   name: 'druid',
   title: 'Druid 33.0.0 follows examples/druid: each committed order once, through kills',
   ownNode: true,
-  isolateAfter: async () => void (await druidJars()),
+  isolateAfter: async () => void (await Promise.all([druidJars(), java17()])),
   async run({ log }) {
     await using recipe = new Recipe('druid', log)
     await recipe.prepare()
     const { dir } = recipe.shell
     const variables = await recipe.variables('SAMSA_JAAS_CONFIG', 'SAMSA_CA_FILE')
-    await using jvms = new Jvms('druid', dir, variables)
+    await using jvms = new Jvms('druid', await java17(), dir, variables)
     const classPath = ['-cp', `${dir}:${await druidJars()}/*`]
     writeFileSync(join(dir, 'common.runtime.properties'), SETTINGS)
     const startService = (name: string, port: number): void =>

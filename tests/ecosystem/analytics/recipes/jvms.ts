@@ -11,20 +11,22 @@ const SMALL = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 export class Jvms implements AsyncDisposable {
   readonly #running = new Map<string, ReturnType<typeof start>>()
   readonly #logsDir: string
+  readonly #java: string
   readonly #dir: string
   readonly #variables: Record<string, string>
 
-  constructor(system: string, dir: string, variables: Record<string, string>) {
+  constructor(system: string, java: string, dir: string, variables: Record<string, string>) {
     this.#logsDir = join(cacheDir, `${system}-logs`)
+    this.#java = java
     this.#dir = dir
     this.#variables = variables
     rmSync(this.#logsDir, { recursive: true, force: true })
     mkdirSync(this.#logsDir)
   }
 
-  start(name: string, args: readonly string[], java = 'java'): void {
+  start(name: string, args: readonly string[]): void {
     const env = { ...process.env, ...this.#variables }
-    const child = start(java, [...SMALL, ...args], { cwd: this.#dir, env })
+    const child = start(this.#java, [...SMALL, ...args], { cwd: this.#dir, env })
     const output = createWriteStream(join(this.#logsDir, `${name}.log`), { flags: 'a' })
     for (const stream of [child.stdout, child.stderr]) stream.pipe(output, { end: false })
     child.on('close', () => output.end())

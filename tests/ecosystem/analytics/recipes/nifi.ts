@@ -32,10 +32,10 @@ export const nifi: Suite = {
       `nifi.stateless.nar.directory=lib\nnifi.stateless.working.directory=${workingDir}`,
     )
     writeFileSync(join(dir, 'flow.properties'), 'nifi.stateless.flow.snapshot.file=flow.json')
-    await using jvms = new Jvms('nifi', dir, {})
+    await using jvms = new Jvms('nifi', java, dir, {})
     const parameters = [`password=${NIFI_PASSWORD}`, 'truststore.password=changeit']
     const command = ['-cp', classPath, 'RunFlow', 'engine.properties', 'flow.properties']
-    const startFlow = (): void => jvms.start('flow', [...command, ...parameters], java)
+    const startFlow = (): void => jvms.start('flow', [...command, ...parameters])
 
     const readTopic = async (topic: string): Promise<string[]> => {
       const printed = await recipe.shell.run(

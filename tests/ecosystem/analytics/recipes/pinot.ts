@@ -1,6 +1,7 @@
 import { globSync } from 'node:fs'
 
 import { pinotJars } from '../../../harness/artifacts.ts'
+import { java17 } from '../../../harness/servers/server.ts'
 import type { Suite } from '../../../harness/suite.ts'
 import { Jvms, opens } from './jvms.ts'
 import { Recipe } from './recipe.ts'
@@ -26,7 +27,7 @@ export const pinot: Suite = {
   name: 'pinot',
   title: 'Pinot 0.11.0 follows examples/pinot: each committed order once, through kills',
   ownNode: true,
-  isolateAfter: async () => void (await pinotJars()),
+  isolateAfter: async () => void (await Promise.all([pinotJars(), java17()])),
   async run({ log }) {
     await using recipe = new Recipe('pinot', log, [
       '--override',
@@ -41,7 +42,7 @@ export const pinot: Suite = {
       'SAMSA_REGISTRY_USER',
       'SAMSA_TRUSTSTORE',
     )
-    await using jvms = new Jvms('pinot', recipe.shell.dir, variables)
+    await using jvms = new Jvms('pinot', await java17(), recipe.shell.dir, variables)
     // The shaded plugin has its own copies of libraries, so it comes last.
     const all = globSync(`${await pinotJars()}/*.jar`).sort()
     const jars = [...all.filter((jar) => !isShaded(jar)), ...all.filter(isShaded)]

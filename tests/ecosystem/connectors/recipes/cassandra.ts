@@ -3,6 +3,7 @@ import { join } from 'node:path'
 
 import { cassandraJars, npmRequire } from '../../../harness/artifacts.ts'
 import { CHEAP_JVM } from '../../../harness/nodes.ts'
+import { java17 } from '../../../harness/servers/server.ts'
 import type { Suite } from '../../../harness/suite.ts'
 import { opens } from '../../analytics/recipes/jvms.ts'
 import { installPlugin, Program, Shop } from './shop.ts'
@@ -49,7 +50,7 @@ async function startCassandra(): Promise<Program> {
     'ring_delay_ms=0',
   ]
   const server = new Program(9042, [
-    'java',
+    await java17(),
     ...CHEAP_JVM,
     ...OPENS,
     '-Xmx1g',
@@ -73,6 +74,7 @@ export const cassandra: Suite = {
   ownNode: true,
   async isolateAfter() {
     await cassandraJars()
+    await java17()
     await npmRequire(DRIVER)
     await installPlugin('cassandra')
   },

@@ -35,7 +35,11 @@ def send(p, name, values, partition=0):
     told = []
     for value in values:
         p.produce(topic(name), value, partition=partition, on_delivery=lambda e, m: told.append(e.name() if e else m.offset()))
-    p.flush(20)
+    try:
+        p.flush(20)
+    except SystemError as e:
+        # The binding calls on_delivery although it has already raised the producer's fatal error.
+        raise e.__cause__ from None
     return told
 
 

@@ -22,14 +22,14 @@ export { readPlugins }
 
 const WORKER_ARTIFACTS = [
   `org.apache.kafka:connect-runtime:${KAFKA_VERSION}`,
-  'org.apache.logging.log4j:log4j-slf4j-impl:2.25.5',
-  'org.apache.logging.log4j:log4j-core:2.25.5',
+  'org.apache.logging.log4j:log4j-slf4j-impl:2.26.1',
+  'org.apache.logging.log4j:log4j-core:2.26.1',
 ]
 /** The worker has these, and a second version of them would only conflict. */
 const PROVIDED = ['api', 'runtime', 'json', 'transforms']
   .map((part) => `org.apache.kafka:connect-${part}`)
   .concat('org.apache.kafka:kafka-clients')
-const COMPILER_ARTIFACT = 'org.eclipse.jdt:ecj:3.42.0'
+const COMPILER_ARTIFACT = 'org.eclipse.jdt:ecj:3.46.100'
 
 export interface InstallOptions extends Omit<MavenOptions, 'java'> {
   /** By default that of the first source, without its version. */

@@ -9,8 +9,8 @@
     <dependency><groupId>org.apache.nifi</groupId><artifactId>nifi-nar-utils</artifactId><version>2.3.0</version></dependency>
     <dependency><groupId>org.apache.nifi</groupId><artifactId>nifi-server-api</artifactId><version>2.3.0</version></dependency>
     <dependency><groupId>org.apache.nifi</groupId><artifactId>nifi-python-framework-api</artifactId><version>2.3.0</version></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.17</version></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.17</version></dependency>
-    <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><version>2.0.17</version></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>2.0.20</version></dependency>
+    <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><version>2.0.20</version></dependency>
   </dependencies>
 </project>

@@ -8,7 +8,7 @@ import { chunkFileNames, splitChunks } from './deferred-chunks.ts'
 import { fastLoading } from './fast-loading.ts'
 import { INLINED, KEYSTORES, lazyKeystores, writeNotices } from './inlined-packages.ts'
 import { instrumentedFiles } from './kafkajs.ts'
-import { CONNECT, foreignDependencies, isConnectPlugin, OLDEST_NODE } from './manifest.ts'
+import { CONNECT, foreignDependencies, isConnectPlugin } from './manifest.ts'
 import { isOptionalFeature, optionalFeatures } from './optional-features.ts'
 import { portableCode } from './portable-code.ts'
 import { hostModules, WorkerModules } from './worker-modules.ts'
@@ -116,8 +116,8 @@ async function write(
     plugins: [input.plugins, fastLoading, portableCode],
     platform: 'node',
     ...(isSplit && { preserveEntrySignatures: 'allow-extension' }),
-    // Newer syntax is written in that of the oldest Node.
-    transform: { target: `node${OLDEST_NODE}` },
+    // An older Node must be able to parse a file, or it could not say which version is needed.
+    transform: { target: 'node22' },
     // Each warning fails the build. A slow machine would cause the first of these, and the second
     // only says that a few more files are loaded.
     checks: { bundlerTimings: false, ineffectiveChunkOptimization: false },

@@ -90,6 +90,8 @@ const settings = {
   'java.io.tmpdir': work,
 }
 const flags = [
+  // Without it, the Netty in Iceberg's runtime cannot allocate buffers on Java 25.
+  '--sun-misc-unsafe-memory-access=allow',
   ...Object.entries(settings).map(([key, value]) => `-D${key}=${value}`),
   ...['java.lang', 'java.lang.invoke', 'java.nio', 'sun.nio.ch'].map(
     (name) => `--add-opens=java.base/${name}=ALL-UNNAMED`,

@@ -30,7 +30,9 @@ export async function buildImage(destination: string): Promise<void> {
   for (const name of ['buildah', 'mmdebstrap']) await debianProgram(name, name)
   mkdirSync(FOLDER, { recursive: true })
   if (!existsSync(join(FOLDER, 'debian.tar')))
-    await shell('mmdebstrap --variant=minbase bookworm new.tar && mv new.tar debian.tar')
+    await shell(
+      'mmdebstrap --variant=minbase --include=libatomic1 bookworm new.tar && mv new.tar debian.tar',
+    )
   await shell(`
     if ! buildah images ${BASE}; then ${BUILD_BASE}; fi
     buildah build --layers --build-arg BASE=${BASE} -t samsa '${repositoryDir}'

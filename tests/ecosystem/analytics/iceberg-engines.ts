@@ -37,6 +37,8 @@ async function inEngine(
   const flags = [
     ...CHEAP_JVM,
     ...OPENED,
+    // Without it, the Netty in Iceberg's runtime cannot allocate buffers on Java 25.
+    '--sun-misc-unsafe-memory-access=allow',
     '-Xmx768m',
     `-Djava.io.tmpdir=${dir}`,
     '-Dfile.encoding=UTF-8',

@@ -53,8 +53,8 @@ interface Scan {
   readonly table: string
   readonly columns: readonly string[]
   readonly conditions: Condition[]
-  /** Undefined above an operator that is neither a filter nor a projection. */
-  readonly outputs?: readonly Origin[]
+  /** Only known through projections, and filters that keep all their columns. */
+  readonly outputs?: readonly Origin[] | undefined
 }
 
 interface StructInfo {
@@ -175,7 +175,7 @@ function findScans(operator: Operator): Scan[] {
       return { ...scan, outputs: expressions.map((expression) => originOf(expression, inputs)) }
     if (inputs === undefined || type !== 'LOGICAL_FILTER') return scan
     const conditions = expressions.map((filter) => parseCondition(filter, inputs))
-    const outputs = kept.length === 0 ? inputs : kept.map((index) => inputs[index])
+    const outputs = kept.length === 0 ? inputs : undefined
     return { ...scan, conditions: [...scan.conditions, ...conditions], outputs }
   })
 }

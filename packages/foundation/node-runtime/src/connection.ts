@@ -116,7 +116,7 @@ export class NodeConnection implements Connection {
     return this.#isEncrypted || systemSendFile() !== undefined
   }
 
-  get #keepsUp(): boolean {
+  #keepsUp(): boolean {
     return this.#connected && this.#socket.writableLength === 0 && this.#sender?.busy !== true
   }
 
@@ -133,9 +133,9 @@ export class NodeConnection implements Connection {
     }
     const [only] = chunks
     const isAlone = isLast && chunks.length === 1 && this.#queuedBytes === 0
-    if (isAlone && isBytes(only) && this.#keepsUp) this.#writeNow(only, released)
+    if (isAlone && isBytes(only) && this.#keepsUp()) this.#writeNow(only, released)
     else this.#enqueue(chunks, released)
-    const keepsUp = this.#keepsUp
+    const keepsUp = this.#keepsUp()
     if (!keepsUp) this.#awaitsDrain = true
     return keepsUp
   }
@@ -276,7 +276,7 @@ export class NodeConnection implements Connection {
 
   #maybeDrained(): void {
     if (!this.#awaitsDrain || this.#closed || this.#ending) return
-    if (this.#queuedBytes > 0 || !this.#keepsUp) return
+    if (this.#queuedBytes > 0 || !this.#keepsUp()) return
     this.#awaitsDrain = false
     this.handler.drained?.()
   }

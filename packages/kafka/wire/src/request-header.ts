@@ -1,5 +1,4 @@
 import { apiKeys, MAX_TAGGED_FIELDS, readInt16, readInt32, readString } from '@samsa/protocol'
-import { asBuffer } from '@samsa/stdx'
 
 /** The fields of a request header, and the position of the body. */
 export interface RequestHeader {
@@ -36,10 +35,10 @@ export function parseRequestHeader(
   if (clientIdBytes > 0) {
     at += clientIdBytes
     if (at > frame.byteLength) return malformed(apiKey, 'the client id ends beyond the request')
-    clientId = readString(asBuffer(frame), 10, clientIdBytes)
+    clientId = readString(frame, 10, clientIdBytes)
   }
   if (headerVersion >= 2) {
-    at = skipTaggedFields(frame, at)
+    at = frame[at] === 0 ? at + 1 : skipTaggedFields(frame, at)
     if (at < 0) return malformed(apiKey, 'the tagged fields of the header are not well formed')
   }
   return { apiKey, apiVersion, correlationId, clientId, bodyOffset: at }

@@ -55,16 +55,17 @@ export class OwnedMemory extends BufferPool {
   }
 }
 
-/** Smaller frames come from Node's own pool, which is as cheap. */
-const REUSED_BYTES = 4096
+const SMALL_BYTES = 4096
 
 /**
  * One buffer for all responses of a connection. A new buffer for each long response costs page
  * faults and garbage collections. The buffer is held weakly, so a connection that becomes idle does
- * not keep it.
+ * not keep it. Small responses have another one: Node's pool would fill so slowly that its buffers
+ * outlive the young generation.
  */
 export class ReusedMemory extends OwnedMemory {
   #buffer: WeakRef<Uint8Array> | undefined
+  readonly #small = Buffer.allocUnsafeSlow(SMALL_BYTES)
 
   override take(minBytes: number): Uint8Array {
     const last = this.#buffer?.deref()
@@ -75,6 +76,8 @@ export class ReusedMemory extends OwnedMemory {
   }
 
   override copy(frame: Uint8Array): Uint8Array {
-    return frame.byteLength < REUSED_BYTES ? super.copy(frame) : this.copyToTaken(frame)
+    if (frame.byteLength > SMALL_BYTES) return this.copyToTaken(frame)
+    this.#small.set(frame)
+    return this.#small.subarray(0, frame.byteLength)
   }
 }

@@ -384,7 +384,9 @@ export class RpcClient {
   #enqueue(frame: Uint8Array[]): void {
     this.#traffic.requests++
     for (const { length } of frame) this.#traffic.outgoingBytes += length
-    for (const chunk of frame) this.#out.push(chunk)
+    // The empty list may be in the old generation, and would keep the frame until a full collection.
+    if (this.#out.length === 0) this.#out = frame
+    else for (const chunk of frame) this.#out.push(chunk)
     if (this.#state !== 'open' || this.#flushScheduled) return
     // With one request in flight, no other can share the write.
     if (this.#options.reusesMemory === true) return this.#flush()

@@ -14,6 +14,8 @@ import { SHARE_MS } from './fair-turns.ts'
 import type { FairTurns, TurnTaker } from './fair-turns.ts'
 import { FrameReader } from './frame-reader.ts'
 import { gather } from './gather.ts'
+import { appendReplies, singleReply } from './replies.ts'
+import type { Replies } from './replies.ts'
 import type { ReplyTurn } from './reply-turn.ts'
 import type { MemoryBudget, MemoryHolder } from './memory-budget.ts'
 import { PipelinedRequests } from './pipelined-requests.ts'
@@ -94,7 +96,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   readonly connection: Connection
   readonly session: Session
   /** When bytes were last received or sent, on the monotonic clock. */
-  lastActiveMs: number
+  lastActiveMs = 0
   /** While it is set, requests are read ahead and prepared. */
   preparer: RequestPreparer | undefined
   readonly #environment: ServerEnvironment
@@ -115,11 +117,11 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   #awaitsTurn = false
   /** Whether an incomplete request waits for memory. */
   #awaitsRoom = false
-  #out: OutgoingBytes[] = []
-  #outBytes = 0
-  #released: (() => void)[] = []
-  /** The requests with responses in `#out`. */
-  #responded: ServerRequest[] = []
+  /**
+   * Undefined while there are none. Lists that waited on a quiet connection would be in the old
+   * generation, and keep their contents until a full collection.
+   */
+  #replies: Replies | undefined
   /** The requests whose responses are being written, and the time at which the write began. */
   #unsent: ServerRequest[] = []
   #unsentMs = 0
@@ -162,7 +164,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   }
 
   get unsentResponses(): number {
-    return this.#responded.length + this.#unsent.length
+    return (this.#replies?.requests.length ?? 0) + this.#unsent.length
   }
 
   get isClosed(): boolean {
@@ -198,7 +200,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     turn.begin()
     try {
       const served =
-        this.#unserved.byteLength === 0 && this.#mayTakeFrames
+        this.#unserved.byteLength === 0 && this.#mayTakeFrames()
           ? this.#serveFrom(chunk, this.lastActiveMs)
           : 0
       if (served < chunk.byteLength && !this.#closed && !this.#ending)
@@ -220,14 +222,14 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     const { turn, budget } = this.#environment
     turn.begin()
     try {
-      while (this.#mayServe && !this.#isShareUsed) {
-        const bytes = this.#mayTakeFrames ? this.#unserved.first : undefined
+      while (this.#mayServe() && !this.#isShareUsed()) {
+        const bytes = this.#mayTakeFrames() ? this.#unserved.first : undefined
         if (bytes !== undefined) {
           const served = this.#serveFrom(bytes, this.#environment.monotonicMs())
           if (this.#closed || this.#ending) break
           this.#unserved.drop(served)
           budget.give(served)
-        } else if (this.#hasEarlyRequest) {
+        } else if (this.#hasEarlyRequest()) {
           this.#startedMs = this.#environment.monotonicMs()
           this.#early?.serveFirst((frame, prepared) => this.#serveInShare(frame, false, prepared))
         } else break
@@ -320,15 +322,12 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     request.trace.respondedMs = respondedMs
     if (chunks === undefined) this.#environment.completed(request, respondedMs, respondedMs)
     if (chunks !== undefined) {
-      this.#responded.push(request)
+      const reply = singleReply(request, chunks, released)
       this.#traffic.responses++
-      for (const chunk of chunks) {
-        this.#out.push(chunk)
-        this.#outBytes += chunk.byteLength
-        this.#traffic.outgoingBytes += chunk.byteLength
-      }
-      if (released !== undefined) this.#released.push(released)
-      this.#schedule()
+      this.#traffic.outgoingBytes += reply.byteLength
+      if (this.#replies === undefined) this.#replies = reply
+      else appendReplies(this.#replies, reply)
+      this.#schedule(this.#replies)
     } else if (this.#ending) this.#endIfServed()
     if (!this.#serving) this.#goOn()
   }
@@ -406,15 +405,12 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
 
   flush(): void {
     this.#dirty = false
-    if (this.#out.length === 0 || this.#closed) return
-    const { chunks, pooled } = gather(this.#out, this.#environment.pool)
-    const released = this.#released
-    const responded = this.#responded
-    this.#charge(0, this.#outBytes)
-    this.#out = []
-    this.#outBytes = 0
-    this.#released = []
-    this.#responded = []
+    const replies = this.#replies
+    if (replies === undefined || this.#closed) return
+    this.#replies = undefined
+    const { chunks, pooled } = gather(replies.chunks, this.#environment.pool)
+    const { requests: responded, released } = replies
+    this.#charge(0, replies.byteLength)
     const done =
       pooled === undefined && released.length === 0
         ? undefined
@@ -435,8 +431,8 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     if (this.#ending && !this.isServing) this.connection.end()
   }
 
-  #schedule(): void {
-    if (this.#outBytes >= EARLY_FLUSH_BYTES || !this.#environment.turn.active) {
+  #schedule({ byteLength }: Replies): void {
+    if (byteLength >= EARLY_FLUSH_BYTES || !this.#environment.turn.active) {
       this.flush()
       return
     }
@@ -445,7 +441,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#environment.turn.add(this)
   }
 
-  get #mayServe(): boolean {
+  #mayServe(): boolean {
     if (this.#unmuted !== undefined || this.#pipelined?.isFull === true) return false
     return (
       this.#current === undefined &&
@@ -458,20 +454,20 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     )
   }
 
-  get #hasEarlyRequest(): boolean {
+  #hasEarlyRequest(): boolean {
     const frame = this.#early?.firstReady
     return frame !== undefined && this.#pipelined?.admits(frame) !== false
   }
 
-  get #mayTakeFrames(): boolean {
-    return this.#mayServe && this.#early?.isFull !== true
+  #mayTakeFrames(): boolean {
+    return this.#mayServe() && this.#early?.isFull !== true
   }
 
   /**
    * Whether a Produce with acks=0 may be unfinished. None is expected behind a request that
    * producers do not send, such as a long poll.
    */
-  get #mayHaveRecords(): boolean {
+  #mayHaveRecords(): boolean {
     if (this.#ending || this.#authenticator?.isAuthenticated === false) return false
     const hasMore = this.#unserved.byteLength > 0 || this.#early?.isEmpty === false
     if (this.#current === undefined) return hasMore
@@ -479,7 +475,7 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   }
 
   /** Whether the share of this turn is used up. In a crowded turn the share is one request. */
-  get #isShareUsed(): boolean {
+  #isShareUsed(): boolean {
     if (this.#turnNumber !== this.#environment.turns.number) return false
     return this.#usedMs >= SHARE_MS || (this.#usedMs > 0 && this.#environment.turns.isCrowded)
   }
@@ -512,11 +508,11 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     const ownsFrame = gathered && !pool.reuses(frame.byteLength)
     const mustWait = this.#pipelined?.admits(frame) === false
     if (this.preparer !== undefined || mustWait)
-      this.#early ??= new EarlyRequests(pool, budget, () => this.#mayServe && this.takeTurn())
+      this.#early ??= new EarlyRequests(pool, budget, () => this.#mayServe() && this.takeTurn())
     if (this.#early?.offer(frame, ownsFrame, this.preparer, mustWait) !== true)
       this.#serveInShare(frame, ownsFrame, undefined)
     if (gathered) budget.release(this)
-    if (!this.#mayTakeFrames || this.#isShareUsed) this.#frames.hold()
+    if (!this.#mayTakeFrames() || this.#isShareUsed()) this.#frames.hold()
   }
 
   #serveInShare(frame: Uint8Array, ownsFrame: boolean, prepared: PoolOutput | undefined): void {
@@ -547,14 +543,14 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
   /** Requests another turn if there is more work, and starts or stops reading. */
   #goOn(): void {
     if (this.#closed) return
-    if (this.#peerEnd !== undefined && !this.#mayHaveRecords) {
+    if (this.#peerEnd !== undefined && !this.#mayHaveRecords()) {
       this.#tearDown()
       return this.#environment.closed(this, this.#peerEnd.error)
     }
-    const hadShare = this.#isShareUsed
-    const hasFrames = this.#unserved.byteLength > 0 && this.#mayTakeFrames
-    const hasWork = hasFrames || hadShare || this.#hasEarlyRequest
-    if (this.#mayServe && hasWork) {
+    const hadShare = this.#isShareUsed()
+    const hasFrames = this.#unserved.byteLength > 0 && this.#mayTakeFrames()
+    const hasWork = hasFrames || hadShare || this.#hasEarlyRequest()
+    if (this.#mayServe() && hasWork) {
       this.#awaitsTurn = true
       this.#environment.turns.add(this, hadShare)
     }
@@ -628,10 +624,8 @@ export class ServerConnection implements ConnectionHandler, TurnTaker, MemoryHol
     this.#dropUnserved()
     this.#current = undefined
     this.#pipelined?.close()
-    for (const released of this.#released) released()
-    this.#released = []
-    this.#out = []
-    this.#responded = []
+    for (const release of this.#replies?.released ?? []) release()
+    this.#replies = undefined
     this.#unsent = []
   }
 }

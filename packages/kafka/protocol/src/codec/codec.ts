@@ -113,6 +113,9 @@ function decode<S extends MessageSchema>(
  * slab.
  */
 let memory = memoryOf(new ArrayBuffer(0))
+/** The one before, unless it is large. A follower alternates between requests and responses. */
+let formerMemory = memory
+const MAX_FORMER_BYTES = 512 * 1024
 
 function memoryOf(buffer: ArrayBufferLike): {
   readonly buffer: ArrayBufferLike
@@ -123,7 +126,9 @@ function memoryOf(buffer: ArrayBufferLike): {
 }
 
 function openMemory(buffer: ArrayBufferLike): void {
-  memory = memoryOf(buffer)
+  const opened = formerMemory.buffer === buffer ? formerMemory : memoryOf(buffer)
+  if (memory.whole.length <= MAX_FORMER_BYTES) formerMemory = memory
+  memory = opened
 }
 
 /**

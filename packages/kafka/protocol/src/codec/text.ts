@@ -1,3 +1,4 @@
+import { asBuffer } from '@samsa/stdx'
 import { ZERO_UUID } from '../schema/plan.ts'
 
 /**
@@ -12,10 +13,10 @@ const INTERNED_BYTES = 64
 const strings: (string | undefined)[] = Array.from({ length: 2048 })
 
 /** The UTF-8 string of `length` bytes at `start`; malformed sequences become U+FFFD, as in Java. */
-export function readString(bytes: Buffer, start: number, length: number): string {
+export function readString(bytes: Uint8Array, start: number, length: number): string {
   if (length === 0) return ''
   const end = start + length
-  if (length > INTERNED_BYTES) return bytes.utf8Slice(start, end)
+  if (length > INTERNED_BYTES) return asBuffer(bytes).utf8Slice(start, end)
   let hash = length
   let seen = 0
   for (let i = start; i < end; i++) {
@@ -23,16 +24,16 @@ export function readString(bytes: Buffer, start: number, length: number): string
     hash = (Math.imul(hash, 31) + byte) | 0
     seen |= byte
   }
-  if (seen > 0x7f) return bytes.utf8Slice(start, end)
+  if (seen > 0x7f) return asBuffer(bytes).utf8Slice(start, end)
   const slot = (hash ^ (hash >>> 13)) & 2047
   const known = strings[slot]
   if (known !== undefined && isAscii(known, bytes, start, length)) return known
-  const fresh = bytes.latin1Slice(start, end)
+  const fresh = asBuffer(bytes).latin1Slice(start, end)
   strings[slot] = fresh
   return fresh
 }
 
-function isAscii(text: string, bytes: Buffer, start: number, length: number): boolean {
+function isAscii(text: string, bytes: Uint8Array, start: number, length: number): boolean {
   if (text.length !== length) return false
   for (let i = 0; i < length; i++) if (text.charCodeAt(i) !== bytes[start + i]) return false
   return true

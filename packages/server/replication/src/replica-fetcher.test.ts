@@ -129,6 +129,14 @@ test('a fetch of a session names only partitions that changed', () => {
   assert.equal(shown(fetcher.next(0)), 'session 7/2: b-1@0 forgets b-0')
 })
 
+test('in a full fetch the partitions that have just had records come last, whatever their topic', () => {
+  const fetcher = createFetcher('a-0', 'a-1', 'b-0')
+  fetcher.next(0)
+  respond(fetcher, 0, { 'a-0': { records: record } })
+  fetcher.abandoned()
+  assert.equal(shown(fetcher.next(0)), 'full: a-1@0 b-0@0 a-0@1')
+})
+
 test('a partition with an error pauses outside of the session', () => {
   const fetcher = createFetcher('a-0', 'b-0')
   fetcher.next(0)

@@ -34,6 +34,12 @@ type FetchBody = Pick<
   | 'forgottenTopicsData'
 >
 
+interface FetchedTopic {
+  readonly topic: string
+  readonly topicId: string
+  readonly partitions: ReturnType<FollowedPartition['request']>[]
+}
+
 /** A request to the leader. The host adds the replica's identity. */
 export type FetcherRequest =
   | { readonly api: 'Fetch'; readonly body: FetchBody }
@@ -289,17 +295,16 @@ export class ReplicaFetcher {
     const hasNothingToSend =
       this.#partitions.size === this.#paused.size && (isFull || this.#forgotten.length === 0)
     if (hasNothingToSend) return undefined
-    const topics = new Map<
-      string,
-      { topic: string; topicId: string; partitions: ReturnType<FollowedPartition['request']>[] }
-    >()
+    const topics: FetchedTopic[] = []
     const wanted = isFull ? [...this.#partitions].sort((a, b) => a.rank - b.rank) : this.#changed
     for (const partition of wanted) {
       if (this.#paused.has(partition)) continue
       const { topic, topicId } = partition
-      let named = topics.get(topicId)
-      if (named === undefined) topics.set(topicId, (named = { topic, topicId, partitions: [] }))
-      named.partitions.push(partition.request(partitionMaxBytes))
+      const requested = partition.request(partitionMaxBytes)
+      // A topic may be named again, since the order of the partitions is that of their turns.
+      const last = topics.at(-1)
+      if (last?.topicId === topicId) last.partitions.push(requested)
+      else topics.push({ topic, topicId, partitions: [requested] })
     }
     const forgottenTopicsData =
       isFull || this.#forgotten.length === 0 ? [] : this.#forgottenTopics()
@@ -313,7 +318,7 @@ export class ReplicaFetcher {
         maxBytes,
         sessionId,
         sessionEpoch,
-        topics: [...topics.values()],
+        topics,
         forgottenTopicsData,
       },
     }

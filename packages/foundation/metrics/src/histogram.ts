@@ -152,9 +152,10 @@ export class Histogram {
 
 function bucketOf(value: number): number {
   if (!(value >= EXACT)) return value > 0 ? Math.trunc(value) : 0
-  const doubling = Math.floor(Math.log2(value))
-  const within = Math.floor((value / 2 ** doubling - 1) * PER_DOUBLING)
-  return Math.min(EXACT + (doubling - 6) * PER_DOUBLING + within, BUCKETS - 1)
+  // Each halving moves on by the buckets of one doubling, and leaves a value from 32 to 63.
+  let [scaled, first] = [value, 0]
+  for (; scaled >= EXACT && first < BUCKETS; scaled /= 2) first += PER_DOUBLING
+  return Math.min(first + Math.trunc(scaled), BUCKETS - 1)
 }
 
 /** The middle of a bucket. */

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { queryObjects } from 'node:v8'
 import { sleep } from '@samsa/ports'
-import { CreateTopicsRequest, CreateTopicsResponse } from '@samsa/protocol'
+import { apis, CreateTopicsRequest, CreateTopicsResponse, errorCodes } from '@samsa/protocol'
 import { ServerConnection } from '@samsa/wire'
 import type { BrokerContext } from '../src/handlers/broker-context.ts'
+import { FetchTarget } from '../src/replicas/fetch/fetch-target.ts'
 import { OperatedCluster } from './operated-cluster.ts'
 import { SessionReader } from './session-reader.ts'
 import { createTopic, encodeBatch, produce } from './sim-cluster.ts'
@@ -101,6 +102,32 @@ test('the session of a client that is gone does not keep its connection', async 
     }
     await sleep(clock, 1000)
     assert.ok(queryObjects(ServerConnection, { format: 'count' }) - before < 5)
+  })
+})
+
+test('a session does not keep the partitions that rejected fetches have added and forgotten', async () => {
+  const cluster = simNodes(1, { 1: 'broker,controller' })
+  await cluster.ready()
+  await cluster.client(async (connect) => {
+    const rpc = connect(1)
+    await createTopic(rpc, 'wide', 1)
+    const topicsWith = (partition: number) => [{ topic: 'wide', partitions: [{ partition }] }]
+    const { sessionId } = await rpc.request(apis.Fetch, 12, {
+      sessionEpoch: 0,
+      topics: topicsWith(0),
+    })
+    const before = queryObjects(FetchTarget, { format: 'count' })
+    for (let epoch = 1; epoch <= 50; epoch++) {
+      const { errorCode } = await rpc.request(apis.Fetch, 12, {
+        sessionId,
+        sessionEpoch: epoch,
+        isolationLevel: 2,
+        topics: topicsWith(epoch),
+        forgottenTopicsData: [{ topic: 'wide', partitions: [epoch] }],
+      })
+      assert.equal(errorCode, errorCodes.UNKNOWN_SERVER_ERROR)
+    }
+    assert.ok(queryObjects(FetchTarget, { format: 'count' }) - before < 5)
   })
 })
 

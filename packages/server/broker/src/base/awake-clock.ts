@@ -19,7 +19,7 @@ export class AwakeClock implements Clock {
   onLook: (() => void) | undefined
   readonly #clock: Clock
   readonly #onBlocked: (blockedMs: number) => void
-  #seenMs: number
+  #seenMs = 0
   #sleptMs = 0
   #timer: Timer | undefined
 

@@ -39,13 +39,12 @@ export function errorWalkInSteps(
 function buildWalk(fields: FieldSchemas, schema: MessageSchema): ErrorWalk {
   const steps: ErrorWalk[] = []
   for (const [name, field] of Object.entries(fields)) {
-    if (name === 'errorCode' && field.type === 'int16')
-      steps.push((body, visit) => visit(codeAt(body, name)))
+    if (name === 'errorCode' && field.type === 'int16') steps.push(visitCode)
     const inner = fieldsOf(field, schema)
     const walk = inner === undefined ? NOTHING : buildWalk(inner, schema)
     if (walk !== NOTHING) steps.push((body, visit) => descend(Reflect.get(body, name), walk, visit))
   }
-  if (steps.length === 0) return NOTHING
+  if (steps.length <= 1) return steps[0] ?? NOTHING
   return (body, visit) => {
     for (const step of steps) step(body, visit)
   }
@@ -56,9 +55,11 @@ function fieldsOf(field: FieldSchema, schema: MessageSchema): FieldSchemas | und
 }
 
 /** An absent code is 0. */
-function codeAt(body: object, name: string): number {
-  const code: unknown = Reflect.get(body, name)
-  return typeof code === 'number' ? code : 0
+function visitCode(
+  { errorCode }: { errorCode?: unknown },
+  visit: (errorCode: number) => void,
+): void {
+  visit(typeof errorCode === 'number' ? errorCode : 0)
 }
 
 function descend(value: unknown, walk: ErrorWalk, visit: (errorCode: number) => void): void {

@@ -42,13 +42,13 @@ export class DiskLatency {
 
   /** For how long the oldest call has been under way. */
   get waitingMs(): number {
-    for (const { startedMs } of this.#running) return this.#nowMs - startedMs
+    for (const { startedMs } of this.#running) return this.#nowMs() - startedMs
     return 0
   }
 
   /** The longest of the recent slow calls, also of one that is under way; 0 if there is none. */
   get slowestMs(): number {
-    return Math.max(this.#recent().longestMs, this.#slowWaitMs)
+    return Math.max(this.#recent().longestMs, this.#slowWaitMs())
   }
 
   get isSlow(): boolean {
@@ -57,23 +57,23 @@ export class DiskLatency {
 
   /** Slow for long enough to move leaders. One call just above the limit is not. */
   get isAiling(): boolean {
-    return this.#totalWith(this.#slowWaitMs) >= 2 * this.#options.slowMs()
+    return this.#totalWith(this.#slowWaitMs()) >= 2 * this.#options.slowMs()
   }
 
   /** Whether changes that are made directly would hold up the event loop. */
   get holdsUp(): boolean {
-    return this.#nowMs < this.#holdsUpUntilMs || this.#slowWaitMs > 0
+    return this.#nowMs() < this.#holdsUpUntilMs || this.#slowWaitMs() > 0
   }
 
   /** A large call, such as the flush of a whole segment, says nothing about the disk's health. */
   begin(kind: CallKind, isLarge: boolean): TimedCall {
-    const call = { kind, startedMs: this.#nowMs }
+    const call = { kind, startedMs: this.#nowMs() }
     if (!isLarge) this.#running.add(call)
     return call
   }
 
   end(call: TimedCall): void {
-    const durationMs = this.#nowMs - call.startedMs
+    const durationMs = this.#nowMs() - call.startedMs
     if (this.#running.delete(call)) this.took(call.kind, durationMs)
     else this.#options.onCall?.(call.kind, durationMs)
   }
@@ -82,7 +82,7 @@ export class DiskLatency {
   took(kind: CallKind, durationMs: number): void {
     this.#options.onCall?.(kind, durationMs)
     if (durationMs < NOTICEABLE_MS) return
-    const nowMs = this.#nowMs
+    const nowMs = this.#nowMs()
     if (kind === 'write') {
       const leftMs = Math.max(0, this.#excess.ms - (nowMs - this.#excess.atMs) / 4)
       this.#excess = { ms: Math.min(BEARABLE_MS, leftMs + durationMs), atMs: nowMs }
@@ -92,7 +92,7 @@ export class DiskLatency {
     const { longestMs } = this.#recent()
     this.#hold(nowMs)
     this.#slow = {
-      totalMs: this.#totalWith(Math.max(durationMs, this.#slowWaitMs)),
+      totalMs: this.#totalWith(Math.max(durationMs, this.#slowWaitMs())),
       longestMs: Math.max(longestMs, durationMs),
       endedMs: nowMs,
     }
@@ -101,7 +101,7 @@ export class DiskLatency {
   /** The time in slow calls, with one that has lasted until now. Calls side by side count once. */
   #totalWith(durationMs: number): number {
     const { totalMs, endedMs } = this.#recent()
-    return totalMs + Math.min(durationMs, this.#nowMs - endedMs)
+    return totalMs + Math.min(durationMs, this.#nowMs() - endedMs)
   }
 
   /** A disk that is slow only under direct writes must not change the mode back and forth. */
@@ -112,17 +112,17 @@ export class DiskLatency {
     this.#holdsUpUntilMs = nowMs + this.#holdMs
   }
 
-  get #nowMs(): number {
+  #nowMs(): number {
     return this.#options.clock.monotonicMs()
   }
 
-  get #slowWaitMs(): number {
+  #slowWaitMs(): number {
     const { waitingMs } = this
     return waitingMs > 0 && waitingMs >= this.#options.slowMs() ? waitingMs : 0
   }
 
   #recent(): { totalMs: number; longestMs: number; endedMs: number } {
-    const quietMs = this.#nowMs - this.#slowWaitMs - this.#slow.endedMs
+    const quietMs = this.#nowMs() - this.#slowWaitMs() - this.#slow.endedMs
     return quietMs < RECOVERY_MS ? this.#slow : { totalMs: 0, longestMs: 0, endedMs: -Infinity }
   }
 }

@@ -54,20 +54,20 @@ export class QueuedFile implements File {
   write(chunks: readonly Uint8Array[], position: number): void {
     const { queue, clock } = this.#home
     for (const { length } of chunks) this.#unflushedBytes += length
-    if (this.#isDirect) return queue.direct(() => this.#opened()?.write(chunks, position))
+    if (this.#isDirect()) return queue.direct(() => this.#opened()?.write(chunks, position))
     // An index is opened for each write. Thousands of them must not each hold a descriptor.
     const file = this.#wasWritten ? this.#opened() : this.#file
     this.#wasWritten = true
     this.#checkWritable()
     if (chunks.every(({ length }) => length === 0)) return
-    const bytes = this.#isNameless ? Buffer.concat(chunks) : queue.copy(chunks)
+    const bytes = this.#isNameless() ? Buffer.concat(chunks) : queue.copy(chunks)
     const call = { do: 'write', path: this.#entry.path, file, bytes, position } as const
     this.#change(call, { position, bytes, timeMs: clock.nowMs() })
   }
 
   truncate(sizeBytes: number): void {
     const { queue, clock } = this.#home
-    if (this.#isDirect) return queue.direct(() => this.#opened()?.truncate(sizeBytes))
+    if (this.#isDirect()) return queue.direct(() => this.#opened()?.truncate(sizeBytes))
     this.#checkWritable()
     const call = { do: 'truncate', path: this.#entry.path, file: this.#file, sizeBytes } as const
     this.#change(call, { position: sizeBytes, timeMs: clock.nowMs() })
@@ -78,7 +78,8 @@ export class QueuedFile implements File {
     const { queue } = this.#home
     this.#unflushedBytes = 0
     if (queue.isDirect) queue.direct(() => this.#opened()?.syncNow())
-    else if (!this.#isNameless) queue.add({ do: 'sync', path: this.#entry.path, file: this.#file })
+    else if (!this.#isNameless())
+      queue.add({ do: 'sync', path: this.#entry.path, file: this.#file })
   }
 
   read(into: Uint8Array, at: number, length: number, position: number): number {
@@ -140,12 +141,12 @@ export class QueuedFile implements File {
     this.#closeIfUnused()
   }
 
-  get #isDirect(): boolean {
-    return this.#home.queue.isDirect && !this.#isNameless
+  #isDirect(): boolean {
+    return this.#home.queue.isDirect && !this.#isNameless()
   }
 
   /** It was removed before it was on the device. */
-  get #isNameless(): boolean {
+  #isNameless(): boolean {
     return this.#entry.isDetached && this.#file === undefined
   }
 
@@ -165,7 +166,7 @@ export class QueuedFile implements File {
 
   #change(call: DiskCall, change: ContentChange): void {
     const made = this.#entry.awaitChange(change)
-    if (!this.#isNameless) this.#home.queue.add(call, made)
+    if (!this.#isNameless()) this.#home.queue.add(call, made)
   }
 
   #aside(

@@ -29,7 +29,7 @@ export class FetchSession {
   readonly isFollower: boolean
   readonly usesTopicIds: boolean
   readonly createdMs: number
-  lastUsedMs: number
+  lastUsedMs = 0
   epoch = INITIAL_EPOCH + 1
   readonly idle = new IdlePartitions(() => this.targets())
   /** By topic id or name, and by partition. */
@@ -70,15 +70,18 @@ export class FetchSession {
   /** Applies the changes of an incremental request. */
   update(request: FetchRequest, nameOf: (topicId: string) => string | undefined): void {
     for (const topic of request.topics) {
-      const name = this.usesTopicIds ? nameOf(topic.topicId) : topic.topic
       for (const partition of topic.partitions) {
         const known = this.#targets.get(this.#key(topic))?.get(partition.partition)
-        if (known === undefined) this.add(new FetchTarget(name, topic.topicId, partition))
-        else known.update(partition)
+        if (known === undefined) {
+          const name = this.usesTopicIds ? nameOf(topic.topicId) : topic.topic
+          this.add(new FetchTarget(name, topic.topicId, partition))
+        } else known.update(partition)
       }
     }
     for (const topic of request.forgottenTopicsData)
       for (const partition of topic.partitions) this.#forget(this.#key(topic), partition)
+    // The fetch may yet be rejected, and then does not ask for the active targets.
+    if (request.forgottenTopicsData.length > 0) this.idle.prune()
     if (this.usesTopicIds) this.idle.resolveNames(nameOf)
   }
 

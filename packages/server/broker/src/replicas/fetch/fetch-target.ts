@@ -25,6 +25,8 @@ export class FetchTarget implements IdleReader {
   owner: { wake(target: FetchTarget): void } | undefined
   /** Its partition, while the session skips it. */
   idleAt: Partition | undefined
+  /** Whether its owner has it in the list of those that may be active. */
+  isListed = false
 
   constructor(topic: string | undefined, topicId: string, request: RequestedPartition) {
     this.topic = topic

@@ -1,7 +1,7 @@
 import type { SkippingFetches } from '@samsa/replication'
 import type { Partition } from '../partitions/partition.ts'
 import type { FetchTarget } from './fetch-target.ts'
-import { END_OF } from './partition-read.ts'
+import { endFor } from './partition-read.ts'
 import type { FetchParameters, PartitionRead } from './partition-read.ts'
 
 /** A waiting fetch, which must watch a partition that it has skipped once that changes. */
@@ -23,7 +23,11 @@ export interface SessionWaiter {
 export class IdlePartitions implements SkippingFetches {
   lastFetchMs = -Infinity
   readonly #all: () => Iterable<FetchTarget>
-  readonly #active = new Set<FetchTarget>()
+  /**
+   * The active targets, and those that have been active since the last `prune`. V8 would rebuild a
+   * Set with nearly each fetch, as it becomes empty.
+   */
+  #listed: FetchTarget[] = []
   #conditions: readonly unknown[] = []
   #followerId = -1
   #waiter: SessionWaiter | undefined
@@ -38,18 +42,17 @@ export class IdlePartitions implements SkippingFetches {
   /** A new target is active. */
   add(target: FetchTarget): void {
     target.owner = this
-    this.#active.add(target)
+    this.#list(target)
   }
 
   remove(target: FetchTarget): void {
     this.wake(target)
-    this.#active.delete(target)
     target.owner = undefined
   }
 
   /** A target with an unknown topic id gets an error, so it is active. */
   resolveNames(nameOf: (topicId: string) => string | undefined): void {
-    for (const target of this.#active) target.topic ??= nameOf(target.topicId)
+    for (const target of this.#listed) target.topic ??= nameOf(target.topicId)
   }
 
   /** A fetch has arrived. Returns the targets that it must read. */
@@ -71,7 +74,18 @@ export class IdlePartitions implements SkippingFetches {
 
   /** In the order of the session. */
   active(): FetchTarget[] {
-    return [...this.#active].sort((a, b) => a.rank - b.rank)
+    this.prune()
+    // Even for one element, `sort` costs as much as the read of a partition.
+    if (this.#listed.length > 1) this.#listed.sort((a, b) => a.rank - b.rank)
+    return this.#listed.slice()
+  }
+
+  /** Lets go of the targets that are idle or removed. */
+  prune(): void {
+    this.#listed = this.#listed.filter((target) => {
+      target.isListed = target.owner === this && target.idleAt === undefined
+      return target.isListed
+    })
   }
 
   /**
@@ -84,7 +98,6 @@ export class IdlePartitions implements SkippingFetches {
       const { target, partition } = read
       if (partition === undefined || !hasNoNews(read, parameters)) return true
       if (parameters.follower !== undefined && !this.#beginSkipping(target, partition)) return true
-      this.#active.delete(target)
       target.idleAt = partition
       partition.addIdleReader(target)
       return false
@@ -108,13 +121,18 @@ export class IdlePartitions implements SkippingFetches {
     target.idleAt = undefined
     partition.removeIdleReader(target)
     partition.leader.replicas?.follower(this.#followerId)?.endSkipping(this)
-    this.#active.add(target)
+    this.#list(target)
     if (this.#waiter === undefined) this.#woken.push([target, partition])
     else this.#waiter.adopt(target, partition)
   }
 
   wakeAll(): void {
     for (const target of this.#all()) this.wake(target)
+  }
+
+  #list(target: FetchTarget): void {
+    if (!target.isListed) this.#listed.push(target)
+    target.isListed = true
   }
 
   /** False for a follower outside the ISR, because any of its fetches may bring it back. */
@@ -134,7 +152,7 @@ function hasNoNews(read: PartitionRead, { isolation }: FetchParameters): boolean
   const { target, partition } = read
   return (
     read.revision === partition?.revision &&
-    target.fetchOffset >= read[END_OF[isolation]] &&
+    target.fetchOffset >= endFor(isolation, read) &&
     target.reportedHighWatermark === read.highWatermark &&
     target.reportedLogStartOffset === read.logStartOffset
   )

@@ -91,12 +91,15 @@ const NO_REPLICA = -1
  * milliseconds.
  */
 const REMOTE_BYTES_PER_FETCH = 8 * 1024 * 1024
-/** The offset of a log up to which a reader with each isolation may read. */
-export const END_OF = {
-  logEnd: 'logEndOffset',
-  highWatermark: 'highWatermark',
-  lastStable: 'lastStableOffset',
-} as const
+
+/** The offset of a log up to which a reader with this isolation may read. */
+export function endFor(
+  isolation: Isolation,
+  log: Pick<PartitionLog, 'logEndOffset' | 'highWatermark' | 'lastStableOffset'>,
+): number {
+  if (isolation === 'logEnd') return log.logEndOffset
+  return isolation === 'highWatermark' ? log.highWatermark : log.lastStableOffset
+}
 
 export interface ReplicaSource {
   readonly metadata: MetadataView
@@ -151,10 +154,11 @@ class Reading {
    */
   refresh(): void {
     const { isolation, minBytes, maxBytes } = this.#parameters
-    const end = END_OF[isolation]
     for (const [at, read] of this.reads.entries()) {
       if (maxBytes - this.#bytesLeft >= minBytes) return
-      if (read.errorCode !== 0 || read.partition?.log?.[end] === read[end]) continue
+      if (read.errorCode !== 0) continue
+      const log = read.partition?.log
+      if (log !== undefined && endFor(isolation, log) === endFor(isolation, read)) continue
       this.#bytesLeft += read.slice?.sizeBytes ?? 0
       this.#minOneMessage = this.#bytesLeft === maxBytes
       this.read(read.target, at)
@@ -169,7 +173,7 @@ class Reading {
 export function isBehind(read: PartitionRead, isolation: Isolation): boolean {
   const { target, partition, slice } = read
   if (slice === undefined || slice.sizeBytes === 0) return false
-  return partition?.log?.isInEarlierSegment(target.fetchOffset, read[END_OF[isolation]]) === true
+  return partition?.log?.isInEarlierSegment(target.fetchOffset, endFor(isolation, read)) === true
 }
 
 /** Reads all partitions. */
@@ -263,7 +267,7 @@ function readPartition(
       minOneMessage && remoteBytesLeft > 0,
     )
   }
-  const hasRecords = fetchOffset < log[END_OF[parameters.isolation]]
+  const hasRecords = fetchOffset < endFor(parameters.isolation, log)
   const coldStart =
     hasRecords && (maxBytes > 0 || minOneMessage)
       ? log.warmUp(fetchOffset, () => partition.disturb())

@@ -102,13 +102,17 @@ export class RecordBuffers {
       2 * fileBytes,
       peer.connection.tls === undefined ? FILE_RESPONSE_BYTES : TLS_FILE_RESPONSE_BYTES,
     )
-    const result = new Result(peer, this.#dependencies.world.clock, () =>
-      this.fill(peer, reads, sendsFiles, done),
-    )
-    if (heldBytes > 0 && !this.#budget.reserve(result, heldBytes)) return
-    const filling = new Filling(this.#pool, reads.length, sendsFiles, (records, release, files) => {
-      done(records, release === undefined ? undefined : () => this.#release(result, release), files)
-    })
+    let filled = done
+    // A small response is not counted, like those of other APIs, and so never waits.
+    if (heldBytes > SMALL_BYTES) {
+      const result = new Result(peer, this.#dependencies.world.clock, () =>
+        this.fill(peer, reads, sendsFiles, done),
+      )
+      if (!this.#budget.reserve(result, heldBytes)) return
+      filled = (records, release, files) =>
+        done(records, release && (() => this.#release(result, release)), files)
+    }
+    const filling = new Filling(this.#pool, reads.length, sendsFiles, filled)
     if (reads.length < MANY_PARTITIONS) {
       for (const { slice } of reads) filling.add(slice)
       filling.end()

@@ -5,7 +5,7 @@ import type { RequestTimers } from '../../base/request-timers.ts'
 import type { Partition, PartitionWatcher } from '../partitions/partition.ts'
 import type { FetchTarget } from './fetch-target.ts'
 import type { IdlePartitions, SessionWaiter } from './idle-partitions.ts'
-import { END_OF } from './partition-read.ts'
+import { endFor } from './partition-read.ts'
 import type { PartitionRead } from './partition-read.ts'
 
 /** What a fetch waits for. */
@@ -149,7 +149,7 @@ class WaitingFetch implements PartitionWatcher, SessionWaiter {
     if (partition === undefined) return
     const { mustMeasure, isolation } = this.#wait
     const seen = mustMeasure
-      ? { target, endOffset: read[END_OF[isolation]], bytes: slice?.sizeBytes ?? 0 }
+      ? { target, endOffset: endFor(isolation, read), bytes: slice?.sizeBytes ?? 0 }
       : undefined
     this.#watched.set(partition, seen)
     partition.watch(this)
@@ -186,7 +186,8 @@ class WaitingFetch implements PartitionWatcher, SessionWaiter {
   /** The bytes that can be read since the partition was last measured. */
   #measure(partition: Partition, seen: Seen): number {
     const { isolation, measure } = this.#wait
-    const endOffset = partition.log?.[END_OF[isolation]] ?? -1
+    const { log } = partition
+    const endOffset = log === undefined ? -1 : endFor(isolation, log)
     if (this.isReady || endOffset === seen.endOffset) return 0
     // Most readers wait at the end for any record, so its size does not matter.
     const isFirstNews = seen.endOffset === seen.target.fetchOffset && endOffset > seen.endOffset

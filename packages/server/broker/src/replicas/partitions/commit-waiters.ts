@@ -30,7 +30,9 @@ export class CommitWaiters implements Flushable {
   add(endOffset: number, respond: (errorCode: number) => void, owner: object | undefined): void {
     let at = this.#waiting.length
     while (at > 0 && (this.#waiting[at - 1] as Waiter).endOffset > endOffset) at--
-    this.#waiting.splice(at, 0, { endOffset, owner, respond, errorCode: 0 })
+    const waiter = { endOffset, owner, respond, errorCode: 0 }
+    if (at === this.#waiting.length) this.#waiting.push(waiter)
+    else this.#waiting.splice(at, 0, waiter)
   }
 
   /** Completes all that wait for offsets up to the high watermark. */

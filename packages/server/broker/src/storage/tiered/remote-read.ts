@@ -8,7 +8,7 @@ import type {
 import { batchHeader, RECORD_BATCH_OVERHEAD, Rejection } from '@samsa/protocol'
 import { abortedEntries } from '@samsa/log/tier'
 import type { History, PartitionId } from '@samsa/log/tier'
-import { END_OF } from '../../replicas/fetch/partition-read.ts'
+import { endFor } from '../../replicas/fetch/partition-read.ts'
 import type { Loading } from './object-cache.ts'
 import { lengthOf, RemoteFile } from './remote-file.ts'
 import type { BatchPlace, Tier } from './tier.ts'
@@ -34,7 +34,7 @@ export function* readRemote(
   const { tier, partition, log, history } = from
   const piece = history.pieceAt(offset)
   if (piece === undefined) return new Rejection('OFFSET_OUT_OF_RANGE')
-  const visibleEnd = log[END_OF[options.isolation]]
+  const visibleEnd = endFor(options.isolation, log)
   if (offset >= visibleEnd) return buildOutcome(log, options, [], [])
   const file = new RemoteFile(tier, partition, piece.segment)
   const first = yield* file.seek(offset)

@@ -37,8 +37,20 @@ export const fastLoading: Plugin = {
     for (const file of Object.values(files))
       if (file.type === 'chunk') file.code = file.code.replaceAll('…', '\\u2026')
   },
-  renderChunk: (code, { name, isEntry }, _options, { chunks }) =>
-    loadAtFirstUse(isEntry ? code : linkChunk(withoutGetters(code), name, Object.values(chunks))),
+  renderChunk(rendered, { name, isEntry }, _options, { chunks }) {
+    const code = withConstantClasses(rendered)
+    return loadAtFirstUse(
+      isEntry ? code : linkChunk(withoutGetters(code), name, Object.values(chunks)),
+    )
+  },
+}
+
+/** The bundler declares each class with `var`, and V8 does not inline the constructors of those. */
+function withConstantClasses(code: string): string {
+  const assigned = new Set(code.match(/(?<!^var |[\w$])[A-Z][\w$]*(?= = )/gm))
+  return code.replace(/^var ([A-Z][\w$]*) = class\b/gm, (declaration, name: string) =>
+    assigned.has(name) ? declaration : `const ${name} = class`,
+  )
 }
 
 /** Getters are slow to define and to call, and only a variable that changes needs one. */

@@ -60,7 +60,7 @@ export class FlushQueue {
     this.#options.log.folderDirty = true
     this.#folderNumber = ++this.#options.names.made
     this.#firstNameIsSafe = false
-    this.#otherFiles = [...this.#otherFiles, 'partition.metadata']
+    this.#otherFiles = this.#otherFiles.concat('partition.metadata')
   }
 
   /**

@@ -110,7 +110,9 @@ export class LeaderEpochs {
       if (last.epoch < epoch && last.startOffset < startOffset) break
       this.#entries.pop()
     }
-    this.#entries.push({ epoch, startOffset })
+    // A list that grows has room for 17, in each of thousands of new partitions.
+    if (this.#entries.length === 0) this.#entries = [{ epoch, startOffset }]
+    else this.#entries.push({ epoch, startOffset })
     if (deferred) this.#deferred = true
     else this.#write()
   }

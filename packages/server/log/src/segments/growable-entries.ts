@@ -1,6 +1,7 @@
 /** Shared by all that are empty: an array of its own takes 400 bytes, whatever its length. */
 const NO_KEYS = new Float64Array(0)
 const NO_VALUES = new Int32Array(0)
+const ENTRY_BYTES = NO_KEYS.BYTES_PER_ELEMENT + NO_VALUES.BYTES_PER_ELEMENT
 
 /**
  * Index entries in memory: a key that may need 53 bits and an int32 value, side by side. Grows by
@@ -20,8 +21,10 @@ export class GrowableEntries {
   }
 
   reserve(capacity: number): void {
-    const keys = new Float64Array(capacity)
-    const values = new Int32Array(capacity)
+    // One buffer for both, since a buffer itself takes more memory than 16 entries.
+    const buffer = new ArrayBuffer(capacity * ENTRY_BYTES)
+    const keys = new Float64Array(buffer, 0, capacity)
+    const values = new Int32Array(buffer, keys.byteLength, capacity)
     keys.set(this.#keys.subarray(0, this.count))
     values.set(this.#values.subarray(0, this.count))
     this.#keys = keys

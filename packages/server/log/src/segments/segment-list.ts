@@ -46,7 +46,9 @@ export class SegmentList {
 
   add(segment: Segment): void {
     const at = this.floorIndex(segment.baseOffset) + 1
-    this.#segments.splice(at, 0, segment)
+    // Most logs have one segment, and a list that grows has room for 17.
+    if (this.#segments.length === 0) this.#segments = [segment]
+    else this.#segments.splice(at, 0, segment)
   }
 
   remove(segment: Segment): void {

@@ -202,6 +202,18 @@ test('a record on which a follower has failed is committed without a further wri
   )
 })
 
+test('a follower that stops because of its own disk says so', async () => {
+  const cluster = await OperatedCluster.start({ 'log.dir.threads.mode': 'never' })
+  await cluster.create('t', [1, 2])
+  failDirectory(cluster, 2)
+  await cluster.write(1, 't', { acks: 1 })
+  await cluster.run(1000)
+  assert.match(
+    cluster.logLines.filter((line) => line.includes('is not replicated')).join(),
+    /the log directory of this replica is offline/,
+  )
+})
+
 test('a follower continues after a write that failed for lack of memory', async () => {
   const cluster = await OperatedCluster.start()
   await cluster.create('t', [1, 2])

@@ -170,18 +170,17 @@ export class ReplicaFetchers {
       return
     }
     if (outcome === 'movedToTier') return void this.#restart(partition)
-    const fields = {
-      partition: partition.name,
-      leaderEpoch,
-      fetchOffset,
-      error: errorByCode(errorCode).name,
-    }
+    const place = { partition: partition.name, leaderEpoch, fetchOffset }
     if (outcome === 'truncated')
-      logger.info('the log was truncated to where it diverges from the leader', fields)
+      return logger.info('the log was truncated to where it diverges from the leader', place)
+    const ownError = partition.isOffline
+      ? 'the log directory of this replica is offline'
+      : 'this replica has not appended the records'
+    const fields = { ...place, error: errorCode === 0 ? ownError : errorByCode(errorCode).name }
     // After each election a follower can ask before it knows the new leader epoch.
-    else if (outcome === 'failed' && fields.error !== 'FENCED_LEADER_EPOCH')
+    if (outcome === 'failed' && fields.error !== 'FENCED_LEADER_EPOCH')
       logger.warn('the partition is not replicated until the metadata changes', fields)
-    else logger.debug('the leader returned an error for a partition', fields)
+    else logger.debug('the fetch of a partition has failed', fields)
     if (outcome !== 'failed') return
     this.#followed.delete(partition)
     this.#failed.add(partition)

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { test } from 'node:test'
+import type { Worker } from 'node:worker_threads'
 import type { CallsOutcome, DiskCall, File } from '@samsa/ports'
 import { Prng } from '@samsa/stdx'
 import { NodeDiskThreads } from './disk-threads.ts'
@@ -76,6 +78,38 @@ test(
       assert.deepEqual([count, error?.code, error?.path], [1, 'EBADF', file.path])
       assert.ok(error?.message.includes(file.path) && file.size() === position)
     }
+  },
+)
+
+test(
+  'calls that hang get more threads, which start one by one',
+  { skip: IS_WINDOWS },
+  async (t) => {
+    const folder = mkdtempSync(`${tmpdir()}/samsa-threads-`)
+    const threads = new NodeDiskThreads((callbacks) => callbacks())
+    const aside = (call: DiskCall) =>
+      new Promise<CallsOutcome>((resolve) => threads.aside(call, resolve))
+    await aside({ do: 'stat', path: folder })
+    const events: string[] = []
+    const started = (worker: Worker): void => {
+      events.push('starts')
+      worker.once('online', () => events.push('runs'))
+    }
+    process.on('worker', started)
+    // Opening a pipe hangs until it has a writer.
+    const pipe = `${folder}/pipe`
+    execFileSync('mkfifo', [pipe])
+    const hung = [1, 2, 3].map(() => aside({ do: 'open', path: pipe, options: { readOnly: true } }))
+    t.after(async () => {
+      process.off('worker', started)
+      const writer = openSync(pipe, 'r+')
+      for (const { opened } of await Promise.all(hung)) opened?.file.close()
+      closeSync(writer)
+      threads.close()
+      rmSync(folder, { recursive: true })
+    })
+    assert.deepEqual((await aside({ do: 'list', path: folder })).names, ['pipe'])
+    assert.deepEqual(events, ['starts', 'runs', 'starts', 'runs', 'starts', 'runs'])
   },
 )
 

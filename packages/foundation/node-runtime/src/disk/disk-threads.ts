@@ -31,6 +31,7 @@ export class NodeDiskThreads implements DiskThreads {
   readonly #first: Helper = { thread: new DiskThread() }
   #helpers = [this.#first]
   readonly #waiting: (readonly [DiskCall, Done])[] = []
+  /** Set until the next helper is ready, or no longer needed. */
   #patience: NodeJS.Timeout | undefined
   readonly #together: Together
   readonly #watch: DiskWatch
@@ -82,10 +83,22 @@ export class NodeDiskThreads implements DiskThreads {
     }
     if (this.#waiting.length === 0 || this.#helpers.length === MAX_ASIDE) return
     this.#patience ??= setTimeout(() => {
-      this.#patience = undefined
-      if (this.#waiting.length > 0) this.#helpers.push({ thread: new DiskThread() })
-      this.#next()
+      if (this.#waiting.length > 0) this.#addHelper()
+      else this.#patience = undefined
     }, PATIENCE_MS)
+  }
+
+  /**
+   * A start takes much CPU, and calls may wait only because that is scarce. So one thread starts at
+   * a time, and it gets a call only when it is ready: another may be free sooner.
+   */
+  #addHelper(): void {
+    const helper: Helper = { thread: new DiskThread() }
+    this.#helpers.push(helper)
+    helper.thread.run([], () => {
+      this.#patience = undefined
+      this.#becameFree(helper)
+    })
   }
 
   #run(helper: Helper, call: DiskCall, done: Done): void {
@@ -97,10 +110,14 @@ export class NodeDiskThreads implements DiskThreads {
       const { bytesRead = 0 } = outcome
       if (call.do === 'read' && 'bytes' in sent && bytesRead > 0)
         copyBytes(sent.bytes.subarray(0, bytesRead), call.bytes, 0)
-      if (helper !== this.#first) helper.idle = setTimeout(() => this.#end(helper), IDLE_MS).unref()
-      this.#next()
+      this.#becameFree(helper)
       done(outcome)
     })
+  }
+
+  #becameFree(helper: Helper): void {
+    if (helper !== this.#first) helper.idle = setTimeout(() => this.#end(helper), IDLE_MS).unref()
+    this.#next()
   }
 
   #end(helper: Helper): void {

@@ -132,7 +132,7 @@ test('distributed workers', async (t) => {
   })
 })
 
-test('the leader and a source outlive their transactional ids, and the timeout of a commit', async () => {
+test('the leader and a source outlive their transactional ids and transactions', async () => {
   await using kafka = await startKafka({ topics: ['rare'] })
   let last = 1
   const source = sourceOf(({ offset, sleep }) => {
@@ -151,7 +151,8 @@ test('the leader and a source outlive their transactional ids, and the timeout o
     properties: {
       'exactly.once.source.support': 'enabled',
       'value.converter': 'StringConverter',
-      'task.restart.max.attempts': '5',
+      'task.restart.max.attempts': '20',
+      'task.restart.backoff.ms': '1',
     },
   })
   const ofLeader = kafka.faults.fail('Produce', {
@@ -166,12 +167,28 @@ test('the leader and a source outlive their transactional ids, and the timeout o
   await committed()
   assert.equal(ofLeader.hits, 1)
   const ofTask = { transactionalId: 'connect-rare-0' }
-  kafka.faults.fail('Produce', { ...ofTask, error: 'INVALID_PRODUCER_ID_MAPPING' })
+  for (const [api, error] of [
+    ['Produce', 'INVALID_PRODUCER_ID_MAPPING'],
+    ['Produce', 'INVALID_TXN_STATE'],
+    ['Produce', 'PRODUCER_FENCED'],
+    ['Produce', 'TRANSACTION_ABORTABLE'],
+    ['Produce', 'UNKNOWN_PRODUCER_ID'],
+    ['Produce', 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
+    ['EndTxn', 'INVALID_TXN_STATE'],
+    ['EndTxn', 'TRANSACTION_ABORTABLE'],
+  ] as const) {
+    const fault = kafka.faults.fail(api, { ...ofTask, error })
+    last++
+    await assert.doesNotReject(committed(), `${api}: ${error}`)
+    assert.equal(fault.hits, 1)
+  }
+  // A worker that was cut off while it started this task gets through at last.
+  await kafka.client().producer(ofTask).initTransactions()
   last++
-  await committed()
-  kafka.faults.fail('EndTxn', { ...ofTask, error: 'INVALID_TXN_STATE' })
-  last++
-  assert.deepEqual(await committed(), ['a:1', 'a:2', 'a:3'])
+  assert.deepEqual(
+    await committed(),
+    Array.from({ length: last }, (_, at) => `a:${at + 1}`),
+  )
 })
 
 test('a record that the broker rejects fails an exactly-once source once', async () => {

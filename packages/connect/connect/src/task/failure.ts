@@ -19,10 +19,18 @@ const RETRIABLE_NAMES = new Set([
   'UnreachableError',
 ])
 /**
- * These end a transactional producer, but not the next one: its transaction has timed out, or the
- * brokers have forgotten its id while the source was quiet.
+ * These end a transactional producer, but not the next one: its transaction has timed out, the
+ * brokers have forgotten it while the source was quiet, or a worker that was cut off has fenced it.
  */
-const LOST_TRANSACTION = new Set<unknown>(['INVALID_TXN_STATE', 'INVALID_PRODUCER_ID_MAPPING'])
+const LOST_TRANSACTION = new Set<unknown>([
+  'INVALID_PRODUCER_EPOCH',
+  'INVALID_PRODUCER_ID_MAPPING',
+  'INVALID_TXN_STATE',
+  'OUT_OF_ORDER_SEQUENCE_NUMBER',
+  'PRODUCER_FENCED',
+  'TRANSACTION_ABORTABLE',
+  'UNKNOWN_PRODUCER_ID',
+])
 /** The broker will reject this record again, also in a new transaction. */
 const REJECTED_RECORD = new Set<unknown>([
   'MESSAGE_TOO_LARGE',

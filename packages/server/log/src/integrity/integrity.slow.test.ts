@@ -117,6 +117,21 @@ test('a copy with another leader epoch, a gap or damage is rejected', () => {
   assert.ok(patch.take({ records: other.bytes(0) }))
 })
 
+test('a compacted log rejects a copy whose leader epoch is outside of those around it', () => {
+  for (const [at, epoch] of [
+    [0, 2],
+    [2, 0],
+    [2, 2],
+  ] as const) {
+    const replica = new Replica(4, COMPACT)
+    const records = replica.bytes(2 * at)
+    replica.volume.corrupt(`${FIRST}.log`, (at * replica.file().length) / 4 + 70)
+    const patch = replica.segment.patch(replica.examine()?.damage[0] ?? assert.fail())
+    batchHeader.setLeaderEpoch(records, 0, epoch)
+    assert.equal(patch.take({ records }), false, `batch ${at} with epoch ${epoch}`)
+  }
+})
+
 test('a wrong checkpoint of leader epochs does not make the batches damaged', () => {
   const replica = new Replica()
   replica.close(1)
@@ -151,6 +166,39 @@ for (const cleaned of ['damaged', 'other'] as const) {
     }
   })
 }
+
+test('replicas that have copied different remains of a compacted log repair each other', () => {
+  const COUNT = 8
+  for (let seed = 0; seed < 300; seed++) {
+    const prng = new Prng(seed)
+    let epoch = 0
+    const history = Array.from({ length: COUNT + 1 }, (_, offset) => {
+      const batch = Buffer.from(buildTestBatch({ keys: [`${offset}`], values: ['v'] }, 1000))
+      batchHeader.setBaseOffset(batch, 0, offset + 1)
+      batchHeader.setLeaderEpoch(batch, 0, (epoch += prng.below(2)))
+      return batch
+    })
+    // A follower knows only the epochs of the batches that it has copied.
+    const [damaged, other] = [0, 1].map(() => {
+      const replica = new Replica(0, COMPACT)
+      const { log } = replica
+      log.truncateTo(0)
+      for (const [at, batch] of history.entries()) {
+        if (at === COUNT) log.roll(1000)
+        if (at === 0 || at >= COUNT - 1 || prng.chance(0.6))
+          assert.equal(log.appendAsFollower(batch, epoch, 1000).errorCode, 0)
+      }
+      return replica.restart()
+    }) as [Replica, Replica]
+    const own = offsetsOf(damaged.bytes(0))
+    const shared = offsetsOf(other.bytes(0)).filter((offset) => own.includes(offset))
+    const batchBytes = damaged.file().length / own.length
+    damaged.volume.corrupt(`${FIRST}.log`, prng.below(own.length) * batchBytes + 65)
+    assert.ok(damaged.heal(other, prng.pick([1, 10_000])))
+    assert.deepEqual(damaged.restart().examine()?.damage, [], `seed ${seed}`)
+    assert.partialDeepStrictEqual(offsetsOf(damaged.bytes(0)), shared, `seed ${seed}`)
+  }
+})
 
 for (const [what, laterProducerId] of [
   ['removed', 1],

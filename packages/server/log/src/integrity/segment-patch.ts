@@ -94,7 +94,8 @@ export class SegmentPatch implements Patch {
     if (abortMarkers === undefined) return false
     const before = this.#nextOffset
     const isForgotten = this.#forgottenAborts(abortedTransactions ?? [])
-    const sequence = new BatchSequence(0, { ...bounds, endOffset: Infinity, hasGaps: true })
+    const sequence = new BatchSequence(0, { epochs: [], endOffset: Infinity, hasGaps: true })
+    const own = new BatchSequence(0, bounds)
     for (
       let at = 0, sizeBytes = wholeSize(records, 0);
       sizeBytes !== undefined && !this.#isComplete;
@@ -104,8 +105,9 @@ export class SegmentPatch implements Patch {
       const followingOffset = (): number =>
         end + 8 <= records.length ? batchHeader.baseOffset(records, end) : Infinity
       if (sequence.accept(records, at, followingOffset) !== undefined) break
-      const batch = records.subarray(at, end)
-      const baseOffset = batchHeader.baseOffset(batch, 0)
+      const baseOffset = batchHeader.baseOffset(records, at)
+      const batch = this.#withEpoch(records.subarray(at, end), own.epochAt(baseOffset))
+      if (batch === undefined) break
       const isDropped = isForgotten(batch)
       at = end
       if (sequence.nextOffset <= this.#nextOffset) continue
@@ -121,6 +123,22 @@ export class SegmentPatch implements Patch {
       this.#isComplete = this.#nextOffset === this.#damage.nextOffset
     }
     return this.#nextOffset > before && this.#place()
+  }
+
+  /**
+   * Returns the batch of a copy with the leader epoch that the checkpoint has for it; undefined if
+   * its own cannot be right. A replica that has copied a compacted log knows only the epochs of the
+   * batches that were left. So another one may have batches of the epochs between those.
+   */
+  #withEpoch(batch: Uint8Array, ownEpoch: number): Uint8Array | undefined {
+    const { epochs, hasGaps } = this.#segment.bounds
+    const found = batchHeader.leaderEpoch(batch, 0)
+    if (ownEpoch < 0 || found === ownEpoch) return batch
+    const nextEpoch = epochs.find(({ epoch }) => epoch > ownEpoch)?.epoch ?? ownEpoch
+    if (!hasGaps || found < ownEpoch || found > nextEpoch) return undefined
+    const changed = Uint8Array.from(batch)
+    batchHeader.setLeaderEpoch(changed, 0, ownEpoch)
+    return changed
   }
 
   #drop(): void {

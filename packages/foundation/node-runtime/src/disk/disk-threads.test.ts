@@ -83,7 +83,7 @@ test(
 
 test(
   'calls that hang get more threads, which start one by one',
-  { skip: IS_WINDOWS },
+  { skip: IS_WINDOWS, timeout: 60_000 },
   async (t) => {
     const folder = mkdtempSync(`${tmpdir()}/samsa-threads-`)
     const threads = new NodeDiskThreads((callbacks) => callbacks())

@@ -1,6 +1,8 @@
-// npm run nightly [-- JOB… | --list | --status] [--again] [--jobs N] [--keep-others WHY]: the checks
-// that take hours. Small faults in the packages, new seeds for the simulator, and all suites at full
-// length. It records each result, and skips the jobs that have passed at this commit.
+// npm run nightly [-- JOB… | --list | --status] [--again] [--jobs N]
+//                 [--keep-others WHY --since COMMIT]
+//
+// The checks that take hours: small faults in the packages, new seeds for the simulator, and all
+// suites at full length. It records each result, and skips the runs that have passed at this commit.
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
 import {
@@ -24,6 +26,7 @@ import {
   keepResults,
   parseReasons,
   parseReport,
+  progressOf,
   summary,
   withResult,
 } from './nightly/report.ts'
@@ -46,6 +49,7 @@ const { values, positionals } = parseArgs({
     again: { type: 'boolean', default: false },
     jobs: { type: 'string', default: '1' },
     'keep-others': { type: 'string' },
+    since: { type: 'string' },
   },
 })
 const isNamed = ({ name, shard }: Job, pattern: string): boolean =>
@@ -71,11 +75,14 @@ async function runJobs(): Promise<number> {
   }
   mkdirSync(LOGS, { recursive: true })
   const why = values['keep-others']
-  if (why !== undefined) {
+  if (why !== undefined || values.since !== undefined) {
+    if (why === undefined || values.since === undefined)
+      throw new Error('--keep-others WHY and --since COMMIT need each other')
     if (commit.endsWith('+')) throw new Error('--keep-others needs a checkout without changes')
     const affected = positionals.length === 0 ? [] : chosen.map(({ name }) => name)
-    results = keepResults(results, commit, new Set(affected))
-    save(parseReasons(read()).set(commit, why))
+    const since = lastChange(values.since)
+    results = keepResults(results, { since, commit }, new Set(affected))
+    save(parseReasons(read()).set(commit, `Since ${since}: ${why}`))
   }
   const due = chosen.filter(({ name }) => values.again || !isSettled(results.get(name), commit))
   // The harness, which the list of suites loads, would exit at once and leave the jobs running.
@@ -84,13 +91,16 @@ async function runJobs(): Promise<number> {
   const draining = new AbortController()
   process.on('SIGUSR2', () => draining.abort())
   const runAndRecord = async (job: Job): Promise<void> => {
-    const result = await runJob(job)
-    if (stopped.signal.aborted) return
-    // The files can change while a job runs.
-    const tested = testedCommit() === commit ? commit : `${commit.replace('+', '')}+`
-    // Another run may have added results.
-    results = withResult(parseReport(read()), { ...result, commit: tested })
-    save()
+    const last = values.again ? undefined : results.get(job.name)
+    let tested = commit
+    for await (const result of runJob(job, progressOf(last, commit))) {
+      // The files can change while a job runs.
+      if (testedCommit() !== commit) tested = `${commit.replace('+', '')}+`
+      // Another run may have added results.
+      results = withResult(parseReport(read()), { ...result, commit: tested })
+      save()
+      if (draining.signal.aborted) return
+    }
   }
   if (values.status) console.log(due.map(({ name }) => name).join('\n'))
   else
@@ -106,38 +116,49 @@ async function runJobs(): Promise<number> {
   return stopped.signal.aborted || draining.signal.aborted ? 130 : Number(failed.length > 0)
 }
 
-/** The last commit that has changed more than the results, with `+` if files differ from it. */
+/** The commit for which results count, with `+` if files differ from it. */
 function testedCommit(): string {
-  const git = (...args: string[]): string =>
-    execFileSync('git', [...args, '--', '.', ...RESULTS.map((path) => `:!${path}`)], {
-      cwd: root,
-      encoding: 'utf8',
-    }).trim()
-  return (
-    git('log', '-1', '--format=%H').slice(0, 9) + (git('status', '--porcelain') === '' ? '' : '+')
-  )
+  return lastChange('HEAD') + (gitWithoutResults('status', '--porcelain') === '' ? '' : '+')
 }
 
-async function runJob({ name, args, variables, runs }: Job): Promise<Omit<Result, 'commit'>> {
+/** The last commit up to `revision` that has changed more than the results. */
+function lastChange(revision: string): string {
+  return gitWithoutResults('log', '-1', '--format=%H', revision).slice(0, 9)
+}
+
+function gitWithoutResults(...args: string[]): string {
+  const paths = ['.', ...RESULTS.map((path) => `:!${path}`)]
+  return execFileSync('git', [...args, '--', ...paths], { cwd: root, encoding: 'utf8' }).trim()
+}
+
+/** Yields the job's result after each of its remaining runs. One that is stopped has none. */
+async function* runJob(
+  { name, args, variables, runs }: Job,
+  before: { runs: number; minutes: number },
+): AsyncGenerator<Omit<Result, 'commit'>> {
   console.log(`\n== ${name}`)
   const [startMs, logPath] = [performance.now(), join(LOGS, `${name.replace(':', '-')}.log`)]
-  const log = createWriteStream(logPath)
-  const options = { copy: (chunk: Buffer) => log.write(chunk), variables, signal: stopped.signal }
-  let [code, done] = [0, 0]
-  for (; done < runs && code === 0 && !stopped.signal.aborted; done++)
-    code = await runWithCopy(process.execPath, args, options)
-  await once(log.end(), 'close')
-  if (code !== 0) copyFileSync(logPath, logPath.replace(/log$/, `failed-${Date.now()}.log`))
-  const reason = CANNOT_RUN.exec(readFileSync(logPath, 'utf8'))?.[1]
   const assignments = Object.entries(variables).map((entry) => entry.join('='))
   const command = `\`${[...assignments, 'node', ...args].join(' ')}\``
-  const count = runs > 1 ? `${done} of ${runs} runs` : ''
-  return {
-    job: name,
-    outcome: code === 0 ? (reason === undefined ? 'pass' : 'cannot run') : 'FAIL',
-    keptFor: '',
-    date: new Date().toISOString().slice(0, 10),
-    minutes: ((performance.now() - startMs) / 60_000).toFixed(1),
-    note: code === 0 ? (reason ?? count) : `${command} ${count}`.trim(),
+  for (let run = before.runs + 1; run <= runs; run++) {
+    const log = createWriteStream(logPath)
+    const options = { copy: (chunk: Buffer) => log.write(chunk), variables, signal: stopped.signal }
+    const code = await runWithCopy(process.execPath, args, options)
+    await once(log.end(), 'close')
+    if (stopped.signal.aborted) return
+    if (code !== 0) copyFileSync(logPath, logPath.replace(/log$/, `failed-${Date.now()}.log`))
+    const reason = CANNOT_RUN.exec(readFileSync(logPath, 'utf8'))?.[1]
+    const count = runs > 1 ? `${run} of ${runs} runs` : ''
+    const passed = run < runs ? 'begun' : 'pass'
+    const outcome = code === 0 ? (reason === undefined ? passed : 'cannot run') : 'FAIL'
+    yield {
+      job: name,
+      outcome,
+      keptFor: '',
+      date: new Date().toISOString().slice(0, 10),
+      minutes: (before.minutes + (performance.now() - startMs) / 60_000).toFixed(1),
+      note: code === 0 ? (reason ?? count) : `${command} ${count}`.trim(),
+    }
+    if (outcome !== 'begun') return
   }
 }

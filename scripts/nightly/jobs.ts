@@ -1,5 +1,6 @@
 import { basename, dirname } from 'node:path'
 
+import { testGroups } from '../../tests/conformance/apache-tests/classes.ts'
 import { EXCUSED_AT_NIGHT, whyNotOnThree } from '../../tests/exclusions.ts'
 import { suites } from '../../tests/suites.ts'
 import { cores, sampledPackages } from '../mutate/packages.ts'
@@ -12,7 +13,7 @@ export interface Job {
   /** For Node. */
   readonly args: readonly string[]
   readonly variables: Readonly<Record<string, string>>
-  /** How often it must pass in a row. */
+  /** How often it must pass in a row. A stop loses only the last run. */
   readonly runs: number
 }
 
@@ -20,7 +21,13 @@ export interface Job {
 const seed = Math.floor(Date.now() / 1000)
 /** It takes two hours, so it has a shard of its own. */
 const SOAK = 'cluster-soak'
-const suiteNames = suites.map(({ name }) => name).filter((name) => name !== SOAK)
+/** It takes many hours, so each of its groups is a job. */
+const APACHE_TESTS = 'apache-tests'
+/** Each run of these suites has new seeds. */
+const RUNS: Readonly<Record<string, number>> = { chaos: 8, 'random-jobs': 5 }
+const suiteNames = suites
+  .map(({ name }) => name)
+  .filter((name) => name !== SOAK && name !== APACHE_TESTS)
 const QUORUM_TEST = 'packages/server/raft/src/raft-cluster.slow.test.ts'
 /** These reach the code of worker threads, which a tarball has in bundles of their own. */
 const WITH_WORKERS = [
@@ -82,7 +89,18 @@ export const jobs: readonly Job[] = [
   repeated('librdkafka', '--target samsa librdkafka-tests-classic', 'CLIENT_TESTS=0033,0107'),
   repeated('librdkafka-secured', '--target samsa librdkafka-tests-secured', 'CLIENT_TESTS=0142'),
   repeated('static-member', '--target kafka client-groups', 'CLIENT_SCENES=static,static-modern'),
-  ...shards('suites', 16, suiteNames, (name) => suite(`suite:${name}`, '--nightly', name)),
+  // Only on Samsa, since no code of ours takes part on Apache Kafka.
+  ...shards(
+    'suites-apache-tests',
+    2,
+    testGroups.map(({ name }) => name),
+    (group) =>
+      suitesJob(`apache-tests:${group}`, `--target samsa ${APACHE_TESTS}`, `APACHE_TESTS=${group}`),
+  ),
+  ...shards('suites', 16, suiteNames, (name) => ({
+    ...suite(`suite:${name}`, '--nightly', name),
+    runs: RUNS[name] ?? 1,
+  })),
   ...shards(
     'suites-three-nodes',
     4,

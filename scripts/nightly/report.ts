@@ -3,14 +3,15 @@
 
 export interface Result {
   readonly job: string
-  readonly outcome: 'pass' | 'FAIL' | 'cannot run'
+  /** A job is `begun` if it has passed some of its runs. */
+  readonly outcome: 'pass' | 'begun' | 'FAIL' | 'cannot run'
   /** At which it ran. It ends in `+` if files were changed, and then never counts. */
   readonly commit: string
-  /** The later commit for which somebody has declared the result valid, `none`, or empty. */
+  /** The later commit for which somebody has declared the result valid, or empty. */
   readonly keptFor: string
   readonly date: string
   readonly minutes: string
-  /** Why it cannot run, or the command that has failed. */
+  /** Why it cannot run, the command that has failed, or how many runs have passed. */
   readonly note: string
 }
 
@@ -18,11 +19,10 @@ export type Results = ReadonlyMap<string, Result>
 /** For each commit for which results were kept, why its changes cannot affect them. Oldest first. */
 export type Reasons = ReadonlyMap<string, string>
 
-/** A fix can affect the job, so it stays due also after later fixes that cannot. */
-const NOT_KEPT = 'none'
 const COLUMNS = ['job', 'outcome', 'commit', 'keptFor', 'date', 'minutes', 'note'] as const
 const HEAD = '| job | result | commit | kept for | date | minutes | note |'
-const ROW = /^\| (\S+) \| (pass|FAIL|cannot run) \| (\S+) \| (\S*) \| (\S+) \| (\S+) \| (.*) \|$/
+const ROW =
+  /^\| (\S+) \| (pass|begun|FAIL|cannot run) \| (\S+) \| (\S*) \| (\S+) \| (\S+) \| (.*) \|$/
 const REASON = /^- (\w+): (.*)$/gm
 
 export function parseReport(text: string): Map<string, Result> {
@@ -48,32 +48,56 @@ export function parseReasons(text: string): Map<string, string> {
   return new Map(text.matchAll(REASON).map(([, commit = '', why = '']) => [commit, why]))
 }
 
+function isValid(result: Result, commit: string): boolean {
+  return !commit.endsWith('+') && (result.commit === commit || result.keptFor === commit)
+}
+
 /** Whether the job needs no run at this commit. */
 export function isSettled(result: Result | undefined, commit: string): boolean {
-  if (result === undefined || result.outcome === 'FAIL' || commit.endsWith('+')) return false
-  return result.commit === commit || result.keptFor === commit
+  const isDone = result?.outcome === 'pass' || result?.outcome === 'cannot run'
+  return isDone && isValid(result, commit)
+}
+
+/** What a job that was begun need not repeat at this commit. */
+export function progressOf(
+  result: Result | undefined,
+  commit: string,
+): { runs: number; minutes: number } {
+  if (result?.outcome !== 'begun' || !isValid(result, commit)) return { runs: 0, minutes: 0 }
+  return {
+    runs: Number(/(\d+) of \d+ runs$/.exec(result.note)?.[1]),
+    minutes: Number(result.minutes),
+  }
 }
 
 /** Replaces the job's result. A pass names the failure before it. */
 export function withResult(results: Results, result: Result): Map<string, Result> {
-  const last = results.get(result.job)
-  const hasFailed = last?.outcome === 'FAIL' && result.outcome === 'pass'
-  const note = hasFailed ? `Failed at ${last.commit}. ${result.note}`.trim() : result.note
-  return new Map(results).set(result.job, { ...result, note })
+  const failure = hasPassed(result) ? failureOf(results.get(result.job)) : ''
+  return new Map(results).set(result.job, { ...result, note: `${failure} ${result.note}`.trim() })
 }
 
-/** After a fix: the results stay valid at `commit`, except those of the jobs that it can affect. */
+function hasPassed({ outcome }: Result): boolean {
+  return outcome === 'pass' || outcome === 'begun'
+}
+
+function failureOf(last: Result | undefined): string {
+  if (last?.outcome === 'begun') return /^Failed at \S+/.exec(last.note)?.[0] ?? ''
+  return last?.outcome === 'FAIL' ? `Failed at ${last.commit}.` : ''
+}
+
+/**
+ * After a fix: the passes that were valid at `since` stay valid at `commit`, except those of the
+ * jobs that it can affect. Older ones stay due, since nobody has judged the changes before `since`.
+ */
 export function keepResults(
   results: Results,
-  commit: string,
+  { since, commit }: { since: string; commit: string },
   affected: ReadonlySet<string>,
 ): Map<string, Result> {
-  const kept = (result: Result): Result => {
-    const isKept =
-      result.outcome === 'pass' && !result.commit.endsWith('+') && result.commit !== commit
-    if (!isKept || result.keptFor === NOT_KEPT) return result
-    return { ...result, keptFor: affected.has(result.job) ? NOT_KEPT : commit }
-  }
+  const kept = (result: Result): Result =>
+    hasPassed(result) && isValid(result, since) && !affected.has(result.job)
+      ? { ...result, keptFor: commit }
+      : result
   return new Map(Array.from(results, ([job, result]) => [job, kept(result)]))
 }
 

@@ -86,7 +86,7 @@ export const chaos: Suite = {
   },
   async run({ target, log, nightly }) {
     const names = process.env['CHAOS_FAULTS']?.split(',') ?? Object.keys(faults)
-    const length = Number(process.env['CHAOS_ROUNDS'] ?? (nightly ? 200 : names.length))
+    const length = Number(process.env['CHAOS_ROUNDS'] ?? (nightly ? 25 : names.length))
     await using cluster = await prepare((await createHosts(3)).map((host) => ({ target, ...host })))
     await using _disks = await mountDisks(cluster)
     await cluster.start()

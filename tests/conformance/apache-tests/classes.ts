@@ -35,36 +35,36 @@ export interface TestGroup {
 /** Each group runs in a JVM of its own. */
 export const testGroups: readonly TestGroup[] = [
   {
-    name: 'group requests',
+    name: 'group-requests',
     classes: server(
       'HeartbeatRequestTest LeaveGroupRequestTest JoinGroupRequestTest SyncGroupRequestTest OffsetCommitRequestTest OffsetDeleteRequestTest DescribeGroupsRequestTest DeleteGroupsRequestTest ListGroupsRequestTest OffsetFetchRequestTest',
     ),
   },
   {
-    name: 'consumer group requests',
+    name: 'consumer-group-requests',
     short: true,
     classes: server(
       'ConsumerGroupDescribeRequestTest ConsumerGroupHeartbeatRequestTest TxnOffsetCommitRequestTest WriteTxnMarkersRequestTest ApiVersionsRequestTest DescribeQuorumRequestTest',
     ),
   },
   {
-    name: 'share group requests',
+    name: 'share-group-requests',
     classes: server(
       'ShareGroupHeartbeatRequestTest ShareGroupDescribeRequestTest ShareFetchAcknowledgeRequestTest',
     ),
   },
   {
-    name: 'share consumers',
+    name: 'share-consumers',
     classes: clients('consumer.ShareConsumerTest consumer.ShareConsumerRackAwareTest'),
   },
   {
-    name: 'share deliveries',
+    name: 'share-deliveries',
     classes: clients(
       'consumer.ShareConsumerDeliveryTest consumer.ShareConsumerCallbackTest consumer.ShareConsumerRenewTest consumer.ShareConsumerLagTest consumer.ShareConsumerDLQTest',
     ),
   },
   {
-    name: 'streams groups',
+    name: 'streams-groups',
     classes: [
       ...server(
         'StreamsGroupHeartbeatRequestTest StreamsGroupDescribeRequestTest StreamsGroupTopologyDescriptionRequestTest StreamsGroupTopologyDescriptionNoPluginRequestTest',
@@ -105,7 +105,7 @@ export const testGroups: readonly TestGroup[] = [
   },
   { name: 'admin', classes: ['kafka.api.PlaintextAdminIntegrationTest'] },
   {
-    name: 'admin clients',
+    name: 'admin-clients',
     classes: clients(
       'admin.AdminFenceProducersTest admin.AutoTopicCreationTest admin.ClientTelemetryTest admin.ConcurrentListOffsetsRequestTest admin.DeleteTopicTest admin.DescribeProducersWithBrokerIdTest admin.DynamicGroupConfigIntegrationTest admin.ListOffsetsIntegrationTest admin.StaticBrokerConfigTest MetadataVersionIntegrationTest',
     ),
@@ -117,9 +117,9 @@ export const testGroups: readonly TestGroup[] = [
     ),
   },
   { name: 'assignors', classes: api('PlaintextConsumerAssignorsTest') },
-  { name: 'consumer, the large class', classes: clients('consumer.PlaintextConsumerTest') },
+  { name: 'large-consumer-class', classes: clients('consumer.PlaintextConsumerTest') },
   {
-    name: 'group tools',
+    name: 'group-tools',
     classes: tools(
       'consumer.group.DeleteConsumerGroupsTest consumer.group.DeleteOffsetsConsumerGroupCommandIntegrationTest consumer.group.ListConsumerGroupTest consumer.group.ResetConsumerGroupOffsetTest consumer.group.DescribeConsumerGroupTest GroupsCommandTest',
     ),
@@ -160,28 +160,28 @@ export const testGroups: readonly TestGroup[] = [
       ...api('TransactionsBounceTest'),
     ],
   },
-  { name: 'tiered storage', classes: ['org.apache.kafka.admin.RemoteTopicCrudTest'] },
+  { name: 'tiered-storage', classes: ['org.apache.kafka.admin.RemoteTopicCrudTest'] },
   {
-    name: 'cluster tools',
+    name: 'cluster-tools',
     classes: tools(
       'reassign.ReassignPartitionsCommandTest LeaderElectionCommandTest MetadataQuorumCommandTest',
     ),
   },
   {
-    name: 'ACLs',
+    name: 'acls',
     classes: [
       ...api('AuthorizerIntegrationTest'),
       ...tools('AclCommandTest consumer.group.ConsumerGroupCommandAuthorizationTest'),
     ],
   },
   {
-    name: 'authorization end to end',
+    name: 'authorization-end-to-end',
     classes: api(
       'PlaintextEndToEndAuthorizationTest SslEndToEndAuthorizationTest SaslScramSslEndToEndAuthorizationTest SaslOAuthBearerSslEndToEndAuthorizationTest SaslGssapiSslEndToEndAuthorizationTest GroupEndToEndAuthorizationTest',
     ),
   },
   {
-    name: 'TLS and SASL',
+    name: 'tls-and-sasl',
     classes: [
       ...api(
         'SslConsumerTest SslProducerSendTest SaslPlaintextConsumerTest SaslSslConsumerTest SaslMultiMechanismConsumerTest SaslClientsWithInvalidCredentialsTest SaslSslAdminIntegrationTest',
@@ -210,7 +210,7 @@ export const testGroups: readonly TestGroup[] = [
     ],
   },
   {
-    name: 'delegation tokens',
+    name: 'delegation-tokens',
     classes: [
       ...server('DelegationTokenRequestsTest DelegationTokenRequestsWithDisableTokenFeatureTest'),
       ...api(

@@ -19,7 +19,7 @@ const runClasses = async (
   iterations: readonly string[],
 ): Promise<TestResult[]> => {
   const { glue, jars } = await apacheTestClassPath()
-  const reports = join(cacheDir, 'apache-tests', name.replaceAll(/\W+/g, '-'))
+  const reports = join(cacheDir, 'apache-tests', name)
   rmSync(reports, { recursive: true, force: true })
   const { code, stdout, stderr } = await run(
     'java',
@@ -112,27 +112,28 @@ const checkResults = ({ log, target }: SuiteContext, results: readonly TestResul
   }
 }
 
+const simpleName = (javaClass: string): string => javaClass.split('.').at(-1) ?? ''
+
 export const apacheTests: Suite = {
   name: 'apache-tests',
   title:
-    'Apache Kafka’s own integration tests (a short selection; all of them nightly or with APACHE_TESTS=all, some with APACHE_TESTS=Class,Class and APACHE_METHODS=regex)',
+    'Apache Kafka’s own integration tests (a short selection; all of them nightly or with APACHE_TESTS=all, some with APACHE_TESTS=Class,group and APACHE_METHODS=regex)',
   ownNode: true,
   async run(context) {
     const asked = process.env['APACHE_TESTS']
     const names = asked === undefined || asked === 'all' ? undefined : new Set(asked.split(','))
+    const known = testGroups.flatMap(({ name, classes }) => [name, ...classes.map(simpleName)])
+    const unknown = [...(names?.difference(new Set(known)) ?? [])]
+    if (unknown.length > 0)
+      throw new Error(`classes.ts has no class or group ${unknown.join(', ')}`)
     for (const { name, classes, iterations = [], short } of testGroups) {
       const isTaken = context.nightly || asked !== undefined || short === true
-      const taken =
-        names === undefined
-          ? classes
-          : classes.filter((javaClass) => names.has(javaClass.split('.').at(-1) ?? ''))
+      const isWhole = names === undefined || names.has(name)
+      const taken = classes.filter((javaClass) => isWhole || names.has(simpleName(javaClass)))
       if (!isTaken || taken.length === 0) continue
       const there = await published(context, taken)
       if (there.length > 0)
-        checkResults(
-          context,
-          await runClasses(context, name, there, names === undefined ? iterations : []),
-        )
+        checkResults(context, await runClasses(context, name, there, isWhole ? iterations : []))
     }
   },
 }

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto'
 import { join } from 'node:path'
 import { Kafka } from '@samsa/client'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -54,12 +55,12 @@ export const randomJobsShort: Suite = {
   run: (context) => randomJobs.run({ ...context, smoke: true, nightly: false }),
 }
 
-/** Each night has its own. */
+/** Each nightly run has its own. */
 function chooseSeeds(smoke: boolean, nightly: boolean): number[] {
   const range = (first: number, length: number) => Array.from({ length }, (_, at) => first + at)
   const [first, last] = process.env['JOB_SEEDS']?.split('-').map(Number) ?? []
   if (first !== undefined) return range(first, (last ?? first) - first + 1)
-  if (nightly) return range(120 * Math.floor(Date.now() / 86_400_000), 120)
+  if (nightly) return range(randomInt(FIRST_LARGE_SEED, 1e8), 24)
   return smoke ? SHORT_SEEDS : range(FIRST_LARGE_SEED, 24)
 }
 

@@ -93,6 +93,7 @@ export const EXCUSED_AT_NIGHT = [
   'copy-samples',
   'lag-burrow',
   'nifi',
+  'apache-tests',
 ]
 
 /** The names and patterns of a table. */

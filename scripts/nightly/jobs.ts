@@ -94,8 +94,10 @@ export const jobs: readonly Job[] = [
     'suites-apache-tests',
     2,
     testGroups.map(({ name }) => name),
-    (group) =>
-      suitesJob(`apache-tests:${group}`, `--target samsa ${APACHE_TESTS}`, `APACHE_TESTS=${group}`),
+    (group) => ({
+      ...suite(`apache-tests:${group}`, '--target samsa', APACHE_TESTS),
+      variables: { APACHE_TESTS: group },
+    }),
   ),
   ...shards('suites', 16, suiteNames, (name) => ({
     ...suite(`suite:${name}`, '--nightly', name),

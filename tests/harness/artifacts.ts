@@ -196,6 +196,7 @@ export const apacheTestClassPath = async (): Promise<{
   const sources = join(programsDir, 'java/apache')
   const jars = await fetched('apache/pom.xml', 'apache-libs', /^mock-oauth2-server/)
   const glue = join(releaseCache(), 'apache-classes')
+  using _lock = await lockCached(glue)
   const files = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.java'),
   )

@@ -12,6 +12,13 @@ const reasons: Readonly<Record<string, string>> = {
   'it counts acceptor objects; packages/server/broker/test/dynamic-listeners.test.ts adds and removes listeners': `
     DynamicBrokerReconfigurationTest.testReconfigureRemovedListener
   `,
+  'at its end it reads the limit of connections from a private field': `
+    BootstrapControllersIntegrationTest.testIncrementalAlterConfigs BootstrapControllersIntegrationTest.testIncrementalAlterConfigsByControllers
+    BootstrapControllersIntegrationTest.testIncrementalAlterConfigsBySingleControllerWithDynamicQuorum
+    BootstrapControllersIntegrationTest.testIncrementalAlterConfigsByAllControllersWithDynamicQuorum
+  `,
+  'it sets a property of its own JVM while the brokers run':
+    'AlterConfigsIntegrationTest.testAlterConfigsRespectsConfigProviderAllowlist',
   'it blocks the updates of its own Java authorizer with a semaphore': `
     SslAdminIntegrationTest.testAsynchronousAuthorizerAclUpdatesDontBlockRequestThreads
     SslAdminIntegrationTest.testAclUpdatesUsingAsynchronousAuthorizer SslAdminIntegrationTest.testAclUpdatesUsingSynchronousAuthorizer

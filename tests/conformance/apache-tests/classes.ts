@@ -1,5 +1,5 @@
 // Classes of Apache Kafka's own tests that speak to a broker by its protocol, from the test jars of
-// its release.
+// its release or from its source.
 
 const server = (names: string): string[] => names.split(/\s+/).map((name) => `kafka.server.${name}`)
 const api = (names: string): string[] => names.split(/\s+/).map((name) => `kafka.api.${name}`)
@@ -9,6 +9,8 @@ const clients = (names: string): string[] =>
   names.split(/\s+/).map((name) => `org.apache.kafka.clients.${name}`)
 const tools = (names: string): string[] =>
   names.split(/\s+/).map((name) => `org.apache.kafka.tools.${name}`)
+const storage = (names: string): string[] =>
+  names.split(/\s+/).map((name) => `org.apache.kafka.tiered.storage.integration.${name}`)
 const streams = (names: string): string[] =>
   names.split(/\s+/).map((name) => `org.apache.kafka.streams.integration.${name}`)
 
@@ -84,24 +86,21 @@ export const testGroups: readonly TestGroup[] = [
   {
     name: 'requests',
     classes: server(
-      'FetchRequestTest ListOffsetsRequestTest ProduceRequestTest AddPartitionsToTxnRequestServerTest LogOffsetTest AlterReplicaLogDirsRequestTest CreateTopicsRequestTest DeleteRecordsRequestTest DeleteTopicsRequestTest DescribeClusterRequestTest DescribeLogDirsRequestTest EdgeCaseRequestTest FetchRequestMaxBytesTest OffsetsForLeaderEpochRequestTest DescribeUserScramCredentialsRequestTest DeleteTopicsRequestWithDeletionDisabledTest DelegationTokenRequestsOnPlainTextTest DynamicConfigChangeTest ApiVersionsResponseIntegrationTest',
+      'FetchRequestTest ListOffsetsRequestTest AddPartitionsToTxnRequestServerTest AlterReplicaLogDirsRequestTest DeleteRecordsRequestTest DeleteTopicsRequestTest DescribeClusterRequestTest DescribeLogDirsRequestTest EdgeCaseRequestTest FetchRequestMaxBytesTest OffsetsForLeaderEpochRequestTest DescribeUserScramCredentialsRequestTest DeleteTopicsRequestWithDeletionDisabledTest DelegationTokenRequestsOnPlainTextTest DynamicConfigChangeTest ApiVersionsResponseIntegrationTest',
     ),
   },
   {
     name: 'transactions',
-    classes: [
-      'kafka.api.TransactionsTest',
-      ...clients('TransactionsExpirationTest TransactionsWithMaxInFlightOneTest'),
-    ],
+    classes: storage(
+      'TransactionsTest TransactionsExpirationTest TransactionsWithMaxInFlightOneTest',
+    ),
   },
+  { name: 'producer-sends', classes: api('PlaintextProducerSendTest') },
   {
     name: 'producer',
-    classes: [
-      'kafka.api.PlaintextProducerSendTest',
-      ...clients(
-        'producer.ProducerCompressionTest producer.ProducerFailureHandlingTest producer.ProducerIdExpirationTest producer.ProducerIntegrationTest producer.ProducerSendWhileDeletionTest',
-      ),
-    ],
+    classes: clients(
+      'producer.ProducerCompressionTest producer.ProducerFailureHandlingTest producer.ProducerIdExpirationTest producer.ProducerIntegrationTest producer.ProducerSendWhileDeletionTest',
+    ),
   },
   { name: 'admin', classes: ['kafka.api.PlaintextAdminIntegrationTest'] },
   {
@@ -109,6 +108,16 @@ export const testGroups: readonly TestGroup[] = [
     classes: clients(
       'admin.AdminFenceProducersTest admin.AutoTopicCreationTest admin.ClientTelemetryTest admin.ConcurrentListOffsetsRequestTest admin.DeleteTopicTest admin.DescribeProducersWithBrokerIdTest admin.DynamicGroupConfigIntegrationTest admin.ListOffsetsIntegrationTest admin.StaticBrokerConfigTest MetadataVersionIntegrationTest',
     ),
+  },
+  {
+    name: 'admin-topics',
+    classes: clients(
+      'CreateTopicsRequestTest admin.AddPartitionsTest admin.AdminMetadataTest admin.AlterConfigsIntegrationTest admin.DescribeAuthorizedOperationsTest admin.DescribeFeaturesTest admin.RackAwareAutoTopicCreationTest',
+    ),
+  },
+  {
+    name: 'restarts',
+    classes: clients('ClientRebootstrapTest consumer.ConsumerBounceTest'),
   },
   {
     name: 'consumer',
@@ -124,6 +133,7 @@ export const testGroups: readonly TestGroup[] = [
       'consumer.group.DeleteConsumerGroupsTest consumer.group.DeleteOffsetsConsumerGroupCommandIntegrationTest consumer.group.ListConsumerGroupTest consumer.group.ResetConsumerGroupOffsetTest consumer.group.DescribeConsumerGroupTest GroupsCommandTest',
     ),
   },
+  { name: 'reset-tools', classes: tools('ResetIntegrationTest ConnectInternalTopicsTest') },
   {
     name: 'tools',
     classes: tools(
@@ -177,7 +187,7 @@ export const testGroups: readonly TestGroup[] = [
   {
     name: 'authorization-end-to-end',
     classes: api(
-      'PlaintextEndToEndAuthorizationTest SslEndToEndAuthorizationTest SaslScramSslEndToEndAuthorizationTest SaslOAuthBearerSslEndToEndAuthorizationTest SaslGssapiSslEndToEndAuthorizationTest GroupEndToEndAuthorizationTest',
+      'PlaintextEndToEndAuthorizationTest SslEndToEndAuthorizationTest SaslScramSslEndToEndAuthorizationTest SaslOAuthBearerSslEndToEndAuthorizationTest SaslGssapiSslEndToEndAuthorizationTest SaslPlainSslEndToEndAuthorizationTest GroupEndToEndAuthorizationTest',
     ),
   },
   {
@@ -237,7 +247,11 @@ export const testGroups: readonly TestGroup[] = [
       ),
       ...firstOf(
         'String,boolean',
-        'shouldNotViolateEosIfOneTaskFails shouldNotViolateEosIfOneTaskFailsWithState shouldNotViolateEosIfOneTaskGetsFencedUsingIsolatedAppInstances shouldWriteLatestOffsetsToCheckpointOnShutdown',
+        'shouldNotViolateEosIfOneTaskFails shouldNotViolateEosIfOneTaskGetsFencedUsingIsolatedAppInstances',
+      ),
+      ...firstOf(
+        'String,boolean,boolean',
+        'shouldNotViolateEosIfOneTaskFailsWithState shouldWriteLatestOffsetsToCheckpointOnShutdown',
       ),
     ],
   },

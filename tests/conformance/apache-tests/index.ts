@@ -1,6 +1,6 @@
 // Apache Kafka's own integration tests, from the test jars of its release, with a node of Samsa for
 // each broker and controller that they would start.
-import { readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { apacheTestClassPath, cacheDir } from '../../harness/artifacts.ts'
 import { run } from '../../harness/children.ts'
@@ -10,6 +10,7 @@ import { expectedFailure, NOT_RUN } from './beyond.ts'
 import { testGroups } from './classes.ts'
 import { readReport } from './report.ts'
 import type { TestResult } from './report.ts'
+import { compileTests, unpublished } from './unpublished.ts'
 
 /** Runs classes in one JVM and gives the result of every test. */
 const runClasses = async (
@@ -19,8 +20,21 @@ const runClasses = async (
   iterations: readonly string[],
 ): Promise<TestResult[]> => {
   const { glue, jars } = await apacheTestClassPath()
-  const reports = join(cacheDir, 'apache-tests', name)
-  rmSync(reports, { recursive: true, force: true })
+  const folder = join(cacheDir, 'apache-tests', name)
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  const iterated = iterations.flatMap((iteration) => /:(.*)#/.exec(iteration)?.[1] ?? [])
+  const missing = unpublished([...new Set([...classes, ...iterated])], jars)
+  if (missing.length > 0) {
+    const checkout = process.env['KAFKA_SOURCE']
+    if (checkout === undefined) {
+      context.log.skip(
+        `set KAFKA_SOURCE to a checkout of Apache Kafka ${kafkaVersion()}, whose jars lack some tests`,
+      )
+      return []
+    }
+    await compileTests(missing, { checkout, jars, folder })
+  }
   const { code, stdout, stderr } = await run(
     'java',
     [
@@ -35,22 +49,23 @@ const runClasses = async (
       '-Dlog4j2.level=OFF',
       '-cp',
       // Without the glue the tests start Apache Kafka's brokers in their own process.
-      context.target === 'samsa' ? `${glue}:${jars}/*` : `${jars}/*`,
+      [...(context.target === 'samsa' ? [glue] : []), folder, `${jars}/*`].join(':'),
       'org.junit.platform.console.ConsoleLauncher',
       'execute',
       '--disable-banner',
       '--include-engine=junit-jupiter',
       '--details=none',
-      `--reports-dir=${reports}`,
+      `--reports-dir=${folder}`,
       ...classes.map((javaClass) => `--select-class=${javaClass}`),
       `--include-methodname=.*(${process.env['APACHE_METHODS'] ?? ''}).*`,
       `--exclude-methodname=.*${NOT_RUN}`,
       ...iterations.map((iteration) => `--select-iteration=${iteration}`),
     ],
-    { timeoutMs: 3_600_000 },
+    // Some tests write into their working directory.
+    { cwd: folder, timeoutMs: 3_600_000 },
   )
-  const files = readdirSync(reports, { encoding: 'utf8' }).filter((file) => file.endsWith('.xml'))
-  const results = files.flatMap((file) => readReport(readFileSync(join(reports, file), 'utf8')))
+  const files = readdirSync(folder, { encoding: 'utf8' }).filter((file) => file.endsWith('.xml'))
+  const results = files.flatMap((file) => readReport(readFileSync(join(folder, file), 'utf8')))
   const hasRun = (code === 0 || code === 1) && results.length > 0
   context.log.check(
     `${name}: JUnit runs the tests`,
@@ -58,24 +73,6 @@ const runClasses = async (
     () => `${code} ${(stderr + stdout).slice(-2000)}`,
   )
   return results
-}
-
-/** Of the classes of a group those that were published with the release in use. */
-const published = async (
-  context: SuiteContext,
-  classes: readonly string[],
-): Promise<readonly string[]> => {
-  const { jars } = await apacheTestClassPath()
-  const testJars = readdirSync(jars)
-    .filter((name) => name.endsWith('-test.jar'))
-    .map((name) => readFileSync(join(jars, name)))
-  // The names of a jar's files are not compressed.
-  const isMissing = (name: string): boolean =>
-    !testJars.some((jar) => jar.includes(`${name.replaceAll('.', '/')}.class`))
-  const left = classes.filter(isMissing)
-  if (left.length > 0)
-    context.log.note(`not published with Apache Kafka ${kafkaVersion()}: ${left.join(', ')}`)
-  return classes.filter((name) => !isMissing(name))
 }
 
 const checkResults = ({ log, target }: SuiteContext, results: readonly TestResult[]): void => {
@@ -131,9 +128,7 @@ export const apacheTests: Suite = {
       const isWhole = names === undefined || names.has(name)
       const taken = classes.filter((javaClass) => isWhole || names.has(simpleName(javaClass)))
       if (!isTaken || taken.length === 0) continue
-      const there = await published(context, taken)
-      if (there.length > 0)
-        checkResults(context, await runClasses(context, name, there, isWhole ? iterations : []))
+      checkResults(context, await runClasses(context, name, taken, isWhole ? iterations : []))
     }
   },
 }

@@ -2,7 +2,9 @@
 // Runs all nodes of one JVM of tests (NodeHost.java). A process for each would spend most of its
 // time loading and compiling code. A line of input is `[node, command, ...arguments]` in JSON. Its
 // response is a line with `{ value }` or `{ error }`.
+import { existsSync } from 'node:fs'
 import { createInterface } from 'node:readline'
+import { setTimeout } from 'node:timers/promises'
 import type { PartitionLog } from '@samsa/log'
 import type { Labels } from '@samsa/metrics'
 import { createNodeWorld } from '@samsa/node-runtime'
@@ -43,6 +45,18 @@ function describeLog(id: number, topic: string, index: number): object | undefin
   }
 }
 
+/** Tests read the file next, and the store renames it only after a sync in the background. */
+async function checkpoint(id: number): Promise<void> {
+  const store = nodeOf(id).context?.store
+  store?.checkpoint()
+  const isWriting = (): boolean | undefined =>
+    store?.directories.some(
+      ({ isOffline, path }) =>
+        !isOffline && existsSync(`${path}/replication-offset-checkpoint.tmp`),
+    )
+  for (let waits = 0; waits < 1000 && isWriting(); waits++) await setTimeout(10)
+}
+
 const commands: Readonly<Record<string, (id: number, ...rest: never[]) => unknown>> = {
   start: (id, launch: Launch) => void nodes.set(id, new HostedNode(world, launch)),
   stop: (id) => nodeOf(id).stop(),
@@ -70,7 +84,7 @@ const commands: Readonly<Record<string, (id: number, ...rest: never[]) => unknow
     )
   },
   isOffline: (id, path: string) => nodeOf(id).context?.store.directoryByPath(path)?.isOffline,
-  checkpoint: (id) => nodeOf(id).context?.store.checkpoint(),
+  checkpoint,
   log: describeLog,
   hasFutureLog: (id, topic: string, index: number) =>
     nodeOf(id).context?.store.futureLog(topic, index) !== undefined,

@@ -16,10 +16,12 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.security.KeyPair;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import net.bytebuddy.agent.ByteBuddyAgent;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner;
+import org.apache.kafka.clients.admin.AlterConfigsResult;
 import org.junit.platform.launcher.LauncherSession;
 import org.junit.platform.launcher.LauncherSessionListener;
 
@@ -45,6 +47,8 @@ public final class Substitution implements LauncherSessionListener {
                 builder.visit(Advice.to(OnLoopback.class).on(named("openServerSocket"))))
             .type(named("org.apache.kafka.test.TestSslUtils")).transform((builder, type, loader, module, domain) ->
                 builder.visit(Advice.to(ReusedKeys.class).on(named("generateKeyPair"))))
+            .type(named("kafka.utils.TestUtils$")).transform((builder, type, loader, module, domain) ->
+                builder.visit(Advice.to(Awaited.class).on(named("incrementalAlterConfigs"))))
             .type(nameStartsWith("org.apache.kafka.clients.consumer.ShareConsumer")).transform((builder, type, loader, module, domain) -> builder
                 .visit(Advice.to(DeadLetterMeter.class).on(named("dlqMeterCount")))
                 .visit(Advice.to(RenewalMeter.class).on(named("verifyYammerMetricCount"))))
@@ -89,6 +93,14 @@ public final class Substitution implements LauncherSessionListener {
         @Advice.OnMethodExit
         public static void exit(@Advice.Enter KeyPair reused, @Advice.Return(readOnly = false) KeyPair result) {
             if (reused != null) result = reused;
+        }
+    }
+
+    /** A test stops its brokers without waiting for this change, and expects it after their restart. */
+    public static final class Awaited {
+        @Advice.OnMethodExit(suppress = ExecutionException.class)
+        public static void exit(@Advice.Return AlterConfigsResult result) throws Exception {
+            result.all().get();
         }
     }
 

@@ -26,6 +26,7 @@ const reasons: Readonly<Record<string, string>> = {
   `,
   'its brokers start with a Java class as an assignor; streams-custom-assignor selects one that is a module': `
     StreamsGroupHeartbeatRequestTest.testAlterStreamsAssignorNameGroupConfigWithCustomAssignor
+    ConsumerIntegrationTest.testRackAwareAssignment ShareConsumerRackAwareTest.testShareConsumerWithRackAwareAssignor
   `,
   'it loads a Java class as a metrics reporter into running brokers':
     'DynamicBrokerReconfigurationTest.testMetricsReporterUpdate',

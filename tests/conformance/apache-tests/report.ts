@@ -8,6 +8,14 @@ export interface TestResult {
   readonly message: string
 }
 
+/**
+ * The test kit looks for threads in its own JVM after a test, and no node of Samsa runs there. JUnit
+ * reports this as the failure only if the test has passed or was aborted.
+ */
+const THREAD_LEAK = 'Thread leak detected'
+const SKIPPED =
+  /(?:<skipped[^>]*>(?:<!\[CDATA\[)?|Suppressed: (?=\S+TestAbortedException))([\s\S]{0,200})/
+
 const unescaped = (text: string): string =>
   text
     .replaceAll(/&#(\d+);/g, (_, code: string) => String.fromCodePoint(Number(code)))
@@ -27,14 +35,10 @@ export const readReport = (xml: string): TestResult[] =>
       const className = attribute(tag, 'classname').split('.').at(-1) ?? ''
       const test = `${className}.${attribute(tag, 'name').replace(/[([{].*$/s, '')}`
       const failed = /<(?:failure|error)( [^>]*)?>/.exec(body)
-      if (failed)
-        return {
-          test,
-          className,
-          outcome: 'failed',
-          message: attribute(failed[1] ?? '', 'message').slice(0, 500),
-        }
-      const skipped = /<skipped[^>]*>(?:<!\[CDATA\[)?([\s\S]{0,200})/.exec(body)
+      const message = attribute(failed?.[1] ?? '', 'message').slice(0, 500)
+      if (failed && !message.startsWith(THREAD_LEAK))
+        return { test, className, outcome: 'failed', message }
+      const skipped = SKIPPED.exec(body)
       return skipped
         ? { test, className, outcome: 'skipped', message: skipped[1]?.split('\n')[0] ?? '' }
         : { test, className, outcome: 'passed', message: '' }

@@ -45,7 +45,7 @@ export function prepareRebalance(scope: Scope, group: ClassicGroup, cause: Rebal
   reportRebalance(scope, group, cause)
   const { decision, settings, timers } = scope
   if (group.state === 'CompletingRebalance')
-    resetAssignments(scope, group, errors.REBALANCE_IN_PROGRESS.code)
+    respondToSyncs(scope, group, errors.REBALANCE_IN_PROGRESS.code)
   group.pendingSyncMembers.clear()
   timers.cancelSync(decision, group.groupId)
   const isInitial = group.state === 'Empty'
@@ -147,18 +147,17 @@ export function propagateAssignments(
   respondToSyncs(scope, group, 0)
 }
 
-export function resetAssignments(scope: Scope, group: ClassicGroup, errorCode: number): void {
-  for (const member of group.members.values()) member.assignment = NO_ASSIGNMENT
-  respondToSyncs(scope, group, errorCode)
-}
-
-function respondToSyncs(scope: Scope, group: ClassicGroup, errorCode: number): void {
+/**
+ * After an error the members keep their last assignment. Cooperative ones still read it, which an
+ * upgrade of the group must know (KAFKA-21645).
+ */
+export function respondToSyncs(scope: Scope, group: ClassicGroup, errorCode: number): void {
   const isFine = errorCode === 0
   for (const member of group.members.values()) {
     const responded = group.completeSync(scope.decision, member, {
       protocolName: isFine ? group.protocolName : null,
       protocolType: isFine ? group.protocolType : null,
-      assignment: member.assignment,
+      assignment: isFine ? member.assignment : NO_ASSIGNMENT,
       errorCode,
     })
     // Restart the session: it may have expired unnoticed while the SyncGroup waited.

@@ -8,7 +8,7 @@ import type { SyncBody } from './classic-member.ts'
 import {
   prepareRebalanceOrCompleteJoin,
   propagateAssignments,
-  resetAssignments,
+  respondToSyncs,
 } from './rebalance.ts'
 import { reportGeneration } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
@@ -88,7 +88,7 @@ function storeAssignments(scope: Scope, group: ClassicGroup, request: SyncGroupR
         scope.counters.completedRebalances++
         reportGeneration(scope, group)
       } else {
-        resetAssignments(later, group, errorCode)
+        respondToSyncs(later, group, errorCode)
         prepareRebalanceOrCompleteJoin(later, group, 'its assignment could not be stored')
       }
     },

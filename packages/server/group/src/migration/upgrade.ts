@@ -1,11 +1,12 @@
 import { errors, Rejection } from '@samsa/protocol'
+import { present } from '@samsa/stdx'
 import { classicGroupTombstone } from '../classic/classic-group.ts'
 import type { ClassicGroup } from '../classic/classic-group.ts'
 import type { ClassicMember } from '../classic/classic-member.ts'
 import { ConsumerGroup } from '../consumer/consumer-group.ts'
 import { newMember } from '../consumer/consumer-member.ts'
 import type { ConsumerMember } from '../consumer/consumer-member.ts'
-import { NO_PARTITIONS, withEpoch } from '../consumer/partitions.ts'
+import { withEpoch } from '../consumer/partitions.ts'
 import type { Partitions } from '../consumer/partitions.ts'
 import { groupRecords } from '../consumer/records.ts'
 import type { MigrationPolicy } from '../group-settings.ts'
@@ -62,21 +63,79 @@ function upgrade(
   const made = new ConsumerGroup(groupId)
   made.groupEpoch = group.generationId
   made.target.epoch = group.generationId
+  const converted: Converted[] = []
   for (const classicMember of group.members.values()) {
-    const converted = convertedMember(group, classicMember, topics)
-    if (converted instanceof Rejection) return converted
-    made.target.set(classicMember.memberId, converted.target)
-    made.updateMember(converted.member)
+    const one = convertedMember(group, classicMember)
+    if (one instanceof Rejection) return one
+    converted.push(one)
   }
+  const hasOverlap = addMembers(made, converted, topics)
   made.metadataHash = scope.hashes.hashOf(topics, made.subscribedTopics.keys())
   records.push(classicGroupTombstone(groupId), ...groupRecords(made))
   // A static member that replaces itself does not raise the epoch. Without the hash its heartbeat
   // does, which completes the rebalance that the classic group still needed.
-  if (group.state !== 'Stable' || !isFullyAssigned(made, topics)) made.metadataHash = 0n
+  const isSettled = group.state === 'Stable' && !hasOverlap && isFullyAssigned(made, topics)
+  if (!isSettled) made.metadataHash = 0n
   for (const { memberId, classic } of made.members.values()) {
     timers.set(decision, { on: 'session', groupId, memberId }, classic?.sessionTimeoutMs ?? 0)
   }
   return made
+}
+
+/** Partitions as the classic protocol names them. */
+type Named = readonly { readonly topic: string; readonly partitions: readonly number[] }[]
+
+/** A member without partitions, with its last assignment and what its last JoinGroup reported. */
+interface Converted {
+  readonly member: ConsumerMember
+  readonly assignment: Named
+  readonly owned: Named
+}
+
+/** Gives each partition at most one owner. Returns whether the leader had assigned one twice. */
+function addMembers(
+  group: ConsumerGroup,
+  converted: readonly Converted[],
+  topics: GroupTopics,
+): boolean {
+  let hasOverlap = false
+  for (const { member, assignment } of converted) {
+    const { free, isAnyTaken } = freePartitions(group, assignment, topics)
+    hasOverlap ||= isAnyTaken
+    group.target.set(member.memberId, free)
+    group.updateMember({ ...member, assigned: withEpoch(free, member.memberEpoch) })
+  }
+  // A partition that a cooperative rebalance moves is in no assignment, but is still being read.
+  for (const { member, owned } of converted) {
+    const { free } = freePartitions(group, owned, topics)
+    if (free.size === 0) continue
+    group.updateMember({
+      ...present(group.members.get(member.memberId), 'an added member'),
+      state: 'UNREVOKED_PARTITIONS',
+      pendingRevocation: withEpoch(free, member.memberEpoch),
+    })
+  }
+  return hasOverlap
+}
+
+/** Those that exist and have no owner yet. A topic that was created again may have fewer. */
+function freePartitions(
+  { owners }: ConsumerGroup,
+  named: Named,
+  topics: GroupTopics,
+): { free: Partitions; isAnyTaken: boolean } {
+  const free = new Map<string, Set<number>>()
+  let isAnyTaken = false
+  for (const { topic: name, partitions } of named) {
+    const topic = topics.topic(name)
+    if (topic === undefined) continue
+    for (const partition of partitions) {
+      if (partition < 0 || partition >= topic.partitionCount) continue
+      if (!owners.isFree(topic.id, partition)) isAnyTaken = true
+      else free.set(topic.id, (free.get(topic.id) ?? new Set<number>()).add(partition))
+    }
+  }
+  return { free, isAnyTaken }
 }
 
 function isFullyAssigned(group: ConsumerGroup, topics: GroupTopics): boolean {
@@ -89,21 +148,17 @@ function isFullyAssigned(group: ConsumerGroup, topics: GroupTopics): boolean {
   return true
 }
 
-function convertedMember(
-  group: ClassicGroup,
-  classicMember: ClassicMember,
-  topics: GroupTopics,
-): { member: ConsumerMember; target: Partitions } | Rejection {
+function convertedMember(group: ClassicGroup, classicMember: ClassicMember): Converted | Rejection {
   const { groupId, generationId, protocolName } = group
   // A group that has no generation yet has not voted, and a member that has come back may not offer
   // what was voted for.
   const { protocols } = classicMember
   const metadata = (protocols.find(({ name }) => name === protocolName) ?? protocols[0])?.metadata
   const subscription = metadata === undefined ? undefined : readSubscription(metadata)
-  const target = decodeTarget(classicMember, topics)
-  if (subscription === undefined || target === undefined)
+  const assignment = decodeAssignment(classicMember)
+  if (subscription === undefined || assignment === undefined)
     return cannot(groupId, 'the embedded consumer protocol is malformed.')
-  if (target === 'custom') {
+  if (assignment === 'custom') {
     return cannot(
       groupId,
       'an unsupported custom assignor is in use. Please refer to the documentation or switch to a default assignor before ' +
@@ -120,30 +175,21 @@ function convertedMember(
     clientId: classicMember.clientId,
     clientHost: classicMember.clientHost,
     subscribedTopicNames: new Set(subscription.topics),
-    assigned: withEpoch(target, generationId),
     classic: {
       sessionTimeoutMs: classicMember.sessionTimeoutMs,
       supportedProtocols: [...classicMember.protocols],
     },
   }
-  return { member, target }
+  return { member, assignment, owned: subscription.ownedPartitions }
 }
 
 /** `custom`: the assignor keeps data there that would be lost. Undefined: it cannot be read. */
-function decodeTarget(
-  { assignment }: ClassicMember,
-  topics: GroupTopics,
-): Partitions | 'custom' | undefined {
-  if (assignment.length === 0) return NO_PARTITIONS
+function decodeAssignment({ assignment }: ClassicMember): Named | 'custom' | undefined {
+  if (assignment.length === 0) return []
   const read = readAssignment(assignment)
   if (read === undefined) return undefined
   if (read.userData !== null && read.userData.length > 0) return 'custom'
-  const target = new Map<string, ReadonlySet<number>>()
-  for (const { topic, partitions } of read.assignedPartitions) {
-    const id = topics.topic(topic)?.id
-    if (id !== undefined && partitions.length > 0) target.set(id, new Set(partitions))
-  }
-  return target
+  return read.assignedPartitions
 }
 
 function cannot(groupId: string, why: string): Rejection {

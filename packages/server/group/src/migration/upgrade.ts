@@ -72,10 +72,11 @@ function upgrade(
   const hasOverlap = addMembers(made, converted, topics)
   made.metadataHash = scope.hashes.hashOf(topics, made.subscribedTopics.keys())
   records.push(classicGroupTombstone(groupId), ...groupRecords(made))
-  // A static member that replaces itself does not raise the epoch. Without the hash its heartbeat
-  // does, which completes the rebalance that the classic group still needed.
+  // A static member that replaces itself does not raise the epoch. With a wrong hash its heartbeat
+  // does, which completes the rebalance that the classic group still needed. 0 would not be wrong
+  // for a group whose topics do not exist, and it could stay at epoch 0 (KAFKA-21581).
   const isSettled = group.state === 'Stable' && !hasOverlap && isFullyAssigned(made, topics)
-  if (!isSettled) made.metadataHash = 0n
+  if (!isSettled) made.metadataHash = ~made.metadataHash
   for (const { memberId, classic } of made.members.values()) {
     timers.set(decision, { on: 'session', groupId, memberId }, classic?.sessionTimeoutMs ?? 0)
   }

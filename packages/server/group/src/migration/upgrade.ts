@@ -152,9 +152,11 @@ function isFullyAssigned(group: ConsumerGroup, topics: GroupTopics): boolean {
 function convertedMember(group: ClassicGroup, classicMember: ClassicMember): Converted | Rejection {
   const { groupId, generationId, protocolName } = group
   // A group that has no generation yet has not voted, and a member that has come back may not offer
-  // what was voted for.
-  const { protocols } = classicMember
-  const metadata = (protocols.find(({ name }) => name === protocolName) ?? protocols[0])?.metadata
+  // what was voted for. The vote comes first, since a SyncGroup must name the first (KAFKA-21719).
+  const protocols = classicMember.protocols.toSorted(
+    (a, b) => Number(b.name === protocolName) - Number(a.name === protocolName),
+  )
+  const metadata = protocols[0]?.metadata
   const subscription = metadata === undefined ? undefined : readSubscription(metadata)
   const assignment = decodeAssignment(classicMember)
   if (subscription === undefined || assignment === undefined)
@@ -178,7 +180,7 @@ function convertedMember(group: ClassicGroup, classicMember: ClassicMember): Con
     subscribedTopicNames: new Set(subscription.topics),
     classic: {
       sessionTimeoutMs: classicMember.sessionTimeoutMs,
-      supportedProtocols: [...classicMember.protocols],
+      supportedProtocols: protocols,
     },
   }
   return { member, assignment, owned: subscription.ownedPartitions }

@@ -7,7 +7,12 @@ import { LEAVE_STATIC_EPOCH, newMember } from './consumer-member.ts'
 import type { ConsumerMember } from './consumer-member.ts'
 import { epochProblem } from './heartbeat-checks.ts'
 import { currentAssignmentRecord, memberRecord, memberTombstones, targetRecord } from './records.ts'
-import { knownMember, unknownMember, unreleasedInstance } from '../modern/heartbeats.ts'
+import {
+  knownMember,
+  takenMemberId,
+  unknownMember,
+  unreleasedInstance,
+} from '../modern/heartbeats.ts'
 
 /** The sender of a request to join or stay in the group. */
 export interface Applicant {
@@ -78,9 +83,12 @@ function resolveStaticMember(
   }
   if (current === undefined) return group.members.get(memberId) ?? newMember(memberId)
   const speakConsumer = memberEpoch !== undefined && current.classic === null
+  const isItself = current.memberId === memberId
   if (speakConsumer && current.memberEpoch !== LEAVE_STATIC_EPOCH) {
-    return unreleasedInstance(memberId, instanceId, current.memberId)
+    // A member joins again if it has missed the response or was fenced.
+    return isItself ? current : unreleasedInstance(memberId, instanceId, current.memberId)
   }
+  if (!isItself && group.members.has(memberId)) return takenMemberId(memberId, instanceId)
   const successor = { ...current, memberId, memberEpoch: 0, previousMemberEpoch: 0 }
   // The predecessor's timers keep running. They find no member, unless this write fails.
   records.push(

@@ -76,6 +76,13 @@ export function unreleasedInstance(
   )
 }
 
+/** In the place of another member it would lose its own target, which then nobody gets. */
+export function takenMemberId(memberId: string, instanceId: string): Rejection {
+  return invalid(
+    `Member ${memberId} is in the group already, so it cannot replace the member with instance id ${instanceId}.`,
+  )
+}
+
 export function fencedEpoch(
   type: 'consumer' | 'streams',
   epoch: number,

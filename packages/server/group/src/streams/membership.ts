@@ -1,7 +1,13 @@
 import { Rejection } from '@samsa/protocol'
 import type { StreamsGroupHeartbeatRequest } from '@samsa/protocol'
 import { LEAVE_STATIC_EPOCH } from '../consumer/consumer-member.ts'
-import { fencedEpoch, knownMember, RETRY_MS, unreleasedInstance } from '../modern/heartbeats.ts'
+import {
+  fencedEpoch,
+  knownMember,
+  RETRY_MS,
+  takenMemberId,
+  unreleasedInstance,
+} from '../modern/heartbeats.ts'
 import type { GroupRecord } from '../record.ts'
 import { reportRebalance } from '../rebalance-reports.ts'
 import type { Scope } from '../scope.ts'
@@ -87,8 +93,11 @@ export function joiningMember(
       `The streams group has reached its maximum capacity of ${maxSize} members.`,
     )
   }
+  const isItself = predecessor.memberId === memberId
+  // A member joins again if it has missed the response or was fenced.
   if (predecessor.memberEpoch !== LEAVE_STATIC_EPOCH)
-    return unreleasedInstance(memberId, instanceId, predecessor.memberId)
+    return isItself ? predecessor : unreleasedInstance(memberId, instanceId, predecessor.memberId)
+  if (!isItself && group.members.has(memberId)) return takenMemberId(memberId, instanceId)
   const successor = { ...predecessor, memberId, memberEpoch: 0, previousMemberEpoch: 0 }
   records.push(
     ...memberTombstones(groupId, predecessor.memberId),

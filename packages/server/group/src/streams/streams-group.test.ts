@@ -101,6 +101,26 @@ test('a member is removed if it keeps revoked tasks or is silent, also after the
   assert.equal(buildGroup(host).state, 'Empty')
 })
 
+test('a static member that has missed the response to its join gets its tasks with the next', () => {
+  const host = hostWith()
+  const a = new StreamsClient(host, 'a', { instanceId: 'i' })
+  a.send()
+  assert.equal(a.beat().errorCode, undefined)
+  assert.equal(a.tasks.size, 4)
+})
+
+test('a member cannot take the place of another static member', () => {
+  const host = hostWith()
+  const a = new StreamsClient(host, 'a', { instanceId: 'i' })
+  const b = new StreamsClient(host, 'b', { instanceId: 'j' })
+  settle(a, b)
+  b.beat({ memberEpoch: -2 })
+  a.beat({ memberEpoch: -2 })
+  assert.equal(a.beat({ instanceId: 'j' }).errorCode, errors.INVALID_REQUEST.code)
+  settle(a, b)
+  assert.deepEqual([a.tasks.size, b.tasks.size], [2, 2])
+})
+
 test('a task moves to its standby, or else to the member with the most of its state', () => {
   const host = hostWith({ standbyReplicas: 1 }, 1)
   const offsets = (offset: number): object => ({

@@ -45,6 +45,8 @@ export class ClassicGroup {
   protocolType: string | null = null
   protocolName: string | null = null
   generationId = 0
+  /** The generation with which it replaced a consumer group, if it did. */
+  downgradedGenerationId: number | undefined
   leaderId: string | null = null
   /** A member joined during the initial rebalance: it may be delayed further. */
   newMemberAdded = false

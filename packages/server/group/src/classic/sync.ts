@@ -54,10 +54,13 @@ function syncError(group: ClassicGroup, request: SyncGroupRequest): number {
   const error = group.memberError(request.memberId, request.groupInstanceId)
   if (error !== 0) return error
   if (request.generationId !== group.generationId) return errors.ILLEGAL_GENERATION.code
-  const differs =
-    differ(request.protocolType, group.protocolType) ||
-    differ(request.protocolName, group.protocolName)
-  return differs ? errors.INCONSISTENT_GROUP_PROTOCOL.code : 0
+  if (differ(request.protocolType, group.protocolType))
+    return errors.INCONSISTENT_GROUP_PROTOCOL.code
+  if (!differ(request.protocolName, group.protocolName)) return 0
+  // A consumer group has told each member its own first protocol, not the result of the vote.
+  return group.generationId === group.downgradedGenerationId
+    ? errors.REBALANCE_IN_PROGRESS.code
+    : errors.INCONSISTENT_GROUP_PROTOCOL.code
 }
 
 function differ(asked: string | null, current: string | null): boolean {

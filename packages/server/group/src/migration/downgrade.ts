@@ -66,7 +66,7 @@ export function downgrade(
   records.push(...groupTombstones(group, memberIds))
   const classic = new ClassicGroup(groupId, decision.nowMs)
   classic.state = 'Stable'
-  classic.generationId = group.groupEpoch
+  classic.generationId = classic.downgradedGenerationId = group.groupEpoch
   for (const member of group.members.values()) {
     if (member.memberId !== replacedId && !leaving.includes(member))
       classic.add(classicMember(member))

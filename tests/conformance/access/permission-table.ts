@@ -1,5 +1,5 @@
 // Replays security/permissions.jsonl: requests, and Apache Kafka's response to each of 54 users.
-import { apis, inVersions, ZERO_UUID } from '@samsa/protocol'
+import { apis, errorCodes, inVersions, ZERO_UUID } from '@samsa/protocol'
 import type { Api, FieldSchema, FieldSchemas, Input, MessageSchema } from '@samsa/protocol'
 import { RpcError } from '@samsa/wire'
 import { sleep } from '../../harness/children.ts'
@@ -80,13 +80,24 @@ async function replay(log: Transcript, client: TableClient): Promise<void> {
           log,
           `${row.id} ${row.api} as ${user}`,
           await client.outcome(user, row),
-          ordered(response),
+          ordered(row.api === 'AlterShareGroupOffsets' ? withoutDeniedIds(response) : response),
         )
         compared++
       }
     }
   }
   log.note(`permissions: ${compared} responses compared`)
+}
+
+/** Samsa does not return the id of a topic that the user may not read. */
+function withoutDeniedIds(response: Fields): Fields {
+  const topics = response['responses'] as { partitions: Fields[] }[] | undefined
+  const responses = topics?.map((topic) =>
+    topic.partitions[0]?.['errorCode'] === errorCodes.TOPIC_AUTHORIZATION_FAILED
+      ? { ...topic, topicId: ZERO_UUID }
+      : topic,
+  )
+  return responses === undefined ? response : { ...response, responses }
 }
 
 class TableClient {

@@ -18,7 +18,6 @@ export const alterShareGroupOffsets = brokerHandler(apis.AlterShareGroupOffsets,
     )
     const rejected = denied.map(({ topicName, partitions }) => ({
       topicName,
-      topicId: context.metadata.topic(topicName)?.id,
       partitions: partitions.map(({ partitionIndex }) => ({
         partitionIndex,
         ...withMessage(code.TOPIC_AUTHORIZATION_FAILED),

@@ -125,6 +125,24 @@ test('a client cannot find out whether a forbidden topic exists', async () => {
   })
 })
 
+test('AlterShareGroupOffsets does not return the id of a forbidden topic', async () => {
+  await (
+    await started()
+  ).client(async ({ clock }, connect) => {
+    const rpc = connect()
+    await createAcls(rpc, acl('DENY', 'All', 'Topic', 'absent'))
+    await rpc.request(findCoordinator, 4, { coordinatorKeys: ['g'] })
+    await sleep(clock, 2000)
+    const partitions = [{ partitionIndex: 0, startOffset: 0 }]
+    const topics = ['secret', 'absent'].map((topicName) => ({ topicName, partitions }))
+    const [secret, absent] = (
+      await rpc.request(protocol.apis.AlterShareGroupOffsets, 0, { groupId: 'g', topics })
+    ).responses
+    assert.equal(secret?.partitions[0]?.errorCode, DENIED)
+    assert.deepEqual(secret, { ...absent, topicName: 'secret', topicId: protocol.ZERO_UUID })
+  })
+})
+
 test('a regular expression matches only topics that the member may describe, and the broker creates the offsets topic itself', async () => {
   await (
     await started()

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs'
 import {
   AclCode,
   Authorizer,
+  longHost,
   operationCodes,
   parseAclName,
   Requester,
@@ -47,7 +48,9 @@ function response(row: Row): { answers: string; any: string } {
     resourceName,
     patternType: AclCode[pattern],
     principal,
-    host,
+    // In the recordings a DENY entry needs the long form of its address. Here it does not, so the
+    // others get a host that matches no client.
+    host: permission === 'DENY' && longHost(host) !== host ? 'localhost' : host,
     operation:
       operation === 'ALL' ? AclCode.ALL : operationCodes[parsed(operationCodes, operation)],
     permissionType: AclCode[permission],

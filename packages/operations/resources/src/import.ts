@@ -72,7 +72,7 @@ export async function importResources(
   )
   const unusable = new Set(wantedAcls.filter(({ host }) => aclHost(host) !== host))
   for (const { principal, host } of unusable)
-    onSkipped(`Skipping an ACL of ${principal}: its host ${host} matches no client`)
+    onSkipped(`Skipping an ACL of ${principal}: ${host} is no range or address in its long form`)
   const wantedConfigs = (await existingConfigs(admin)).filter(({ entity }) => isWanted(entity))
   return {
     owner,

@@ -196,7 +196,7 @@ function buildEntries(
     const given = options.has(`${kind}-host`)
       ? options.values(`${kind}-host`).map((host) => host.trim())
       : []
-    // Only the long form of an IPv6 address matches a client. Another tool may have stored the
+    // Only the long form of an IPv6 address matches in every ACL. Another tool may have stored the
     // short one.
     const forms = [...given.map(longHost), ...(options.has('remove') ? given : [])]
     const hosts = given.length > 0 ? forms : principals.length > 0 ? ['*'] : []

@@ -1,9 +1,9 @@
 import { AclCode, WILDCARD } from './acl.ts'
 import type { Acl } from './acl.ts'
-import { parseRange } from './address.ts'
+import { parseAddress, parseRange } from './address.ts'
 import type { AddressRange } from './address.ts'
 
-/** ACLs with their parsed hosts; undefined if the host is not a range. */
+/** ACLs with their parsed hosts; undefined if the host is compared as text. */
 export type Entries = Map<Acl, AddressRange | undefined>
 export type EntriesByPrincipal = Map<string, Entries>
 
@@ -18,7 +18,7 @@ export class AclIndex {
   readonly #prefixed = new Map<number, Map<string, EntriesByPrincipal>>()
 
   add(acl: Acl): void {
-    const range = parseRange(acl.host)
+    const range = rangeOf(acl)
     inner(inner(this.#patternsFor(acl), acl.resourceName), acl.principal).set(acl, range)
     inner(this.byPrincipal, acl.principal).set(acl, range)
   }
@@ -49,6 +49,12 @@ export class AclIndex {
       ? inner(this.#prefixed, resourceName.length)
       : this.#literal
   }
+}
+
+/** The address of a DENY entry counts as a range of one, so that it matches in any form. */
+function rangeOf({ host, permissionType }: Acl): AddressRange | undefined {
+  const address = permissionType === AclCode.DENY ? parseAddress(host) : undefined
+  return address === undefined ? parseRange(host) : { address, prefixBits: 8 * address.length }
 }
 
 function inner<Key, InnerKey, Value>(

@@ -43,8 +43,8 @@ export function addressText(address: Uint8Array): string | undefined {
 }
 
 /**
- * The only form in which the host of an ACL matches an address. Other texts, such as `*` and
- * ranges, are returned unchanged.
+ * The only form in which the host of an ALLOW entry matches an address. Other texts, such as `*`
+ * and ranges, are returned unchanged.
  */
 export function longHost(host: string): string {
   const address = parseAddress(host)

@@ -59,12 +59,27 @@ test('only ALLOW entries imply Describe', () => {
   assert.ok(!allows('Describe', 't', acl('ALLOW', 'Create', 't')))
 })
 
-test('an IPv6 host matches in its long form or as a range', () => {
+test('an IPv6 host is allowed in its long form or as a range', () => {
   const hosts = ['fd00::1', 'fd00:0:0:0:0:0:0:1', 'fd00::/16', '0.0.0.0/0']
   assert.deepEqual(
     hosts.map((host) => allows('Read', 't', acl('ALLOW', 'Read', 't', { host }))),
     [false, true, true, false],
   )
+})
+
+test('a host is denied in any form of its address', () => {
+  const denied = (address: string, ...hosts: string[]): boolean[] =>
+    hosts.map((host) => {
+      const acls = [acl('ALLOW', 'Read', 't'), acl('DENY', 'Read', 't', { host })]
+      const authorizer = new Authorizer(settings, acls)
+      const requester = new Requester('User:ann', address)
+      const { isAllowed } = authorizer.decide(requester, 'Read', 'Topic', 't')
+      assert.equal(authorizer.allowsAny(requester, 'Read', 'Topic'), isAllowed)
+      return !isAllowed
+    })
+  assert.deepEqual(denied('fd00::1', 'fd00::1', 'FD00:0::0001', 'fd00::1%eth0'), [true, true, true])
+  assert.deepEqual(denied('10.0.0.1', '::ffff:10.0.0.1', '010.0.0.1'), [true, true])
+  assert.deepEqual(denied('fd00::1', 'fd00::', 'fd00::2', 'localhost'), [false, false, false])
 })
 
 test('a group can be allowed but not denied', () => {

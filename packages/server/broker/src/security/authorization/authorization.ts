@@ -1,4 +1,5 @@
 import {
+  AclCode,
   aclText,
   Authorizer,
   CLUSTER_NAME,
@@ -220,7 +221,7 @@ export class Authorization implements MetadataPublisher {
           acl: aclText(acl),
         },
       )
-    } else if (longHost(acl.host) !== acl.host) {
+    } else if (acl.permissionType === AclCode.ALLOW && longHost(acl.host) !== acl.host) {
       this.#logger.warn('an ACL matches no client, because its host is not in the long form', {
         acl: aclText(acl),
         longForm: longHost(acl.host),

@@ -5,6 +5,7 @@ import type { Heap } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import type { RpcClient } from '@samsa/wire'
 import { code } from '../src/base/error-codes.ts'
+import { SessionReader } from './session-reader.ts'
 import { createTopic, encodeBatch, produce } from './sim-cluster.ts'
 import { simNodes } from './sim-nodes.ts'
 
@@ -107,6 +108,26 @@ test('a full heap rejects new state, and serves what exists or frees memory', as
     assert.deepEqual(await newState(2), [0, 0, 0, 0])
     await change({ container: 0.95 })
     assert.deepEqual(await newState(3), shed)
+  })
+})
+
+test('with a full heap, the fetch session of a consumer continues but does not grow', async () => {
+  const heap = new GivenHeap()
+  const nodes = simNodes(1, { 1: 'broker,controller' }, { heapOf: () => heap })
+  await nodes.ready()
+  await nodes.client(async (connect, { clock }) => {
+    const reader = new SessionReader(connect(1))
+    await createTopic(connect(1), 't', 2)
+    reader.set('t', 0)
+    const { sessionId } = await reader.fetch({})
+    heap.state = 0.72
+    await sleep(clock, 6000)
+    reader.set('t', 0, { partitionMaxBytes: 1000 })
+    assert.equal((await reader.fetch({})).sessionId, sessionId)
+    reader.set('t', 1)
+    assert.equal((await reader.fetch({})).errorCode, code.FETCH_SESSION_ID_NOT_FOUND)
+    const full = await reader.fetch({})
+    assert.deepEqual([full.sessionId, full.responses[0]?.partitions.length], [0, 2])
   })
 })
 

@@ -41,6 +41,12 @@ export const fetch = brokerHandler(apis.Fetch, {
     const nowMs = context.world.clock.monotonicMs()
     const scope = fetchContext(context.fetchSessions, request, call.apiVersion, nowMs, nameOf)
     if (scope.kind === 'error') return { errorCode: scope.errorCode }
+    const parameters = readParameters(context, request, call)
+    if (scope.kind === 'incremental' && hasOutgrown(context, call, parameters, scope)) {
+      // The client continues with a full request.
+      context.fetchSessions.remove(scope.session.id)
+      return { errorCode: code.FETCH_SESSION_ID_NOT_FOUND }
+    }
     const hasUnknownIsolation =
       request.isolationLevel !== 0 &&
       request.isolationLevel !== 1 &&
@@ -50,7 +56,6 @@ export const fetch = brokerHandler(apis.Fetch, {
     if (hasUnknownIsolation) {
       return rejectFetch(request, call.apiVersion, code.UNKNOWN_SERVER_ERROR)
     }
-    const parameters = readParameters(context, request, call)
     const { follower } = parameters
     call.trace.isOfFollower = follower !== undefined
     if (follower !== undefined && call.access.has('ClusterAction', 'Cluster', CLUSTER_NAME))
@@ -68,6 +73,14 @@ export const fetch = brokerHandler(apis.Fetch, {
 
 /** From this number of partitions on, a fetch is read in several turns. */
 const MANY_PARTITIONS = 100
+/**
+ * A session keeps this many partitions that do not exist or that its client may not read. The size
+ * of the cluster limits the others.
+ */
+const MAX_UNREADABLE_PARTITIONS = 100
+/** A follower can learn of a large topic before its leader does. */
+const MAX_UNREADABLE_PARTITIONS_OF_FOLLOWER = 10_000
+const MAX_TOPIC_LENGTH = 249
 
 /** Only the newest fetch of a session may change what is idle. */
 function idleOf(scope: ServedContext): IdlePartitions | undefined {
@@ -296,9 +309,9 @@ function respond(
       const info = reported[i]
       return info !== undefined && session.report(read.target, info)
     })
-  } else if (scope.isNewSession && !shedsSession(context, parameters)) {
+  } else if (scope.isNewSession && admitsSession(context, call, parameters, scope.targets)) {
     const options = {
-      isFollower: parameters.follower !== undefined,
+      isFollower: isOfBroker(parameters),
       usesTopicIds: call.apiVersion >= 13,
       nowMs: context.world.clock.monotonicMs(),
     }
@@ -458,7 +471,48 @@ function buildReport(read: PartitionRead): ReportedPartition {
   }
 }
 
-/** A consumer without a session sends full requests. Followers always get one. */
-function shedsSession({ heap }: BrokerContext, { follower }: FetchParameters): boolean {
-  return follower === undefined && heap.sheds('fetch-sessions')
+/** Whether the fetch is of a follower that has the permission of one. */
+function isOfBroker({ follower, access }: FetchParameters): boolean {
+  return follower !== undefined && access.has('ClusterAction', 'Cluster', CLUSTER_NAME)
+}
+
+/** Whether the fetch would get records of the partition if this broker had them. */
+function isOfUse(
+  context: BrokerContext,
+  call: Call,
+  parameters: FetchParameters,
+  target: FetchTarget,
+): boolean {
+  if (!isOfBroker(parameters)) return isReadable(context, call, target)
+  return target.topic !== undefined && context.metadata.contains(target.topic, target.partition)
+}
+
+/** Whether a session may keep these targets. A client without one sends full requests. */
+function admitsSession(
+  context: BrokerContext,
+  call: Call,
+  parameters: FetchParameters,
+  targets: Iterable<FetchTarget>,
+): boolean {
+  const isFollower = isOfBroker(parameters)
+  if (!isFollower && context.heap.sheds('fetch-sessions')) return false
+  let room = isFollower ? MAX_UNREADABLE_PARTITIONS_OF_FOLLOWER : MAX_UNREADABLE_PARTITIONS
+  for (const target of targets) {
+    if (isOfUse(context, call, parameters, target)) continue
+    if (--room < 0 || (target.topic ?? '').length > MAX_TOPIC_LENGTH) return false
+  }
+  return true
+}
+
+/** Whether the fetch has added more to its session than that may keep. */
+function hasOutgrown(
+  context: BrokerContext,
+  call: Call,
+  parameters: FetchParameters,
+  { session, added }: FetchContext & { kind: 'incremental' },
+): boolean {
+  if (added.length === 0) return false
+  // Consumers add partitions all the time. That must not cost a check of the whole session.
+  const areOfUse = added.every((target) => isOfUse(context, call, parameters, target))
+  return !admitsSession(context, call, parameters, areOfUse ? [] : session.targets())
 }

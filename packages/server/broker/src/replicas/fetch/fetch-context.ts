@@ -19,6 +19,8 @@ export type FetchContext =
       readonly session: FetchSession
       /** The session has this epoch until it gets another fetch, or is closed. */
       readonly epoch: number
+      /** The targets that this fetch has added to the session. */
+      readonly added: readonly FetchTarget[]
     }
 
 /** Opens, continues or closes the fetch session of a request (KIP-227; topic ids: KIP-516). */
@@ -45,7 +47,7 @@ export function fetchContext(
     return { kind: 'error', errorCode: code.INVALID_FETCH_SESSION_EPOCH }
   if (session.usesTopicIds !== usesTopicIds)
     return { kind: 'error', errorCode: code.FETCH_SESSION_TOPIC_ID_ERROR }
-  session.update(request, nameOf)
+  const added = session.update(request, nameOf)
   if (session.size === 0) {
     cache.remove(session.id)
     return {
@@ -56,7 +58,7 @@ export function fetchContext(
   }
   session.lastUsedMs = nowMs
   session.epoch = nextEpoch(session.epoch)
-  return { kind: 'incremental', session, epoch: session.epoch }
+  return { kind: 'incremental', session, epoch: session.epoch, added }
 }
 
 /** Creates a session for a first fetch. Returns its id, or 0 if the cache is full. */

@@ -67,14 +67,17 @@ export class FetchSession {
     this.idle.add(target)
   }
 
-  /** Applies the changes of an incremental request. */
-  update(request: FetchRequest, nameOf: (topicId: string) => string | undefined): void {
+  /** Applies the changes of an incremental request. Returns the new targets. */
+  update(request: FetchRequest, nameOf: (topicId: string) => string | undefined): FetchTarget[] {
+    const added: FetchTarget[] = []
     for (const topic of request.topics) {
       for (const partition of topic.partitions) {
         const known = this.#targets.get(this.#key(topic))?.get(partition.partition)
         if (known === undefined) {
           const name = this.usesTopicIds ? nameOf(topic.topicId) : topic.topic
-          this.add(new FetchTarget(name, topic.topicId, partition))
+          const target = new FetchTarget(name, topic.topicId, partition)
+          this.add(target)
+          added.push(target)
         } else known.update(partition)
       }
     }
@@ -83,6 +86,7 @@ export class FetchSession {
     // The fetch may yet be rejected, and then does not ask for the active targets.
     if (request.forgottenTopicsData.length > 0) this.idle.prune()
     if (this.usesTopicIds) this.idle.resolveNames(nameOf)
+    return added
   }
 
   /** A fetch of the session may still be waiting, and then watches all partitions itself. */
@@ -192,6 +196,8 @@ export class FetchSessionCache {
     while (id === NO_SESSION || this.#sessions.has(id)) id = this.#randomId()
     const session = new FetchSession(id, isFollower, usesTopicIds, nowMs)
     for (const target of targets) session.add(target)
+    // Of a repeated partition only the last target stays.
+    if (session.size < targets.length) session.idle.prune()
     this.#sessions.set(id, session)
     return session
   }

@@ -7,7 +7,7 @@ import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import { code } from '../base/error-codes.ts'
 import type { Call } from '../requests/call.ts'
-import { ShareFetch } from '../coordinators/share/share-fetch.ts'
+import { dropUnknownPartitions, ShareFetch } from '../coordinators/share/share-fetch.ts'
 import type { FetchResult } from '../coordinators/share/share-fetch.ts'
 import {
   acknowledge,
@@ -106,6 +106,7 @@ function* serve(
       handleInTurns(context, call, new ShareFetch(context, call, session, request, reply).start())
   }
   yield* updatePartitions(session, request)
+  if (request.isRenewAck) yield* dropUnknownPartitions(context.metadata, call, session)
   if (hasAcknowledgements) yield* acknowledge(context, call, session, request, fetch)
   else fetch([])
 }

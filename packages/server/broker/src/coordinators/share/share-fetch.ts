@@ -59,6 +59,21 @@ const MAX_READS = 64
 /** A session keeps this many partitions that this broker does not know yet. */
 const MAX_UNKNOWN_PARTITIONS = 10_000
 
+/** Limits the unknown partitions of a session as `ShareFetch.start` does, but fetches nothing. */
+export function* dropUnknownPartitions(
+  metadata: MetadataView,
+  call: Call,
+  { partitions }: ShareSession,
+): Generator<void, void> {
+  if (partitions.size <= MAX_UNKNOWN_PARTITIONS) return
+  let unknownCount = 0
+  for (const [key, { topicId, partitionIndex }] of partitions) {
+    const isUnknown = partitionError(metadata, call, topicId, partitionIndex) !== 0
+    if (isUnknown && ++unknownCount > MAX_UNKNOWN_PARTITIONS) partitions.delete(key)
+    yield
+  }
+}
+
 /**
  * The fetching part of a ShareFetch: waits for available records, reads them, and only then locks
  * them.

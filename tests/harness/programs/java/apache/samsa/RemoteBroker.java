@@ -76,6 +76,8 @@ final class RemoteBroker {
                 RemoteReplica replica = new RemoteReplica(node, call.get(0));
                 return call.arguments().length > 1 && call.<Boolean>get(1) ? replica.futureLog() : replica.log();
             })
+            .on("producerStateManagerConfig", call -> new Facade().on("producerIdExpirationMs", inner ->
+                node.call("changedProperties").path("producer.id.expiration.ms").asInt(node.config.getInt("producer.id.expiration.ms"))))
             .on("isLogDirOnline", call -> !isOffline(node, call.get(0)))
             .on("cleaner", call -> new Facade().on("awaitCleaned", inner -> new RemoteReplica(node, inner.get(0)).awaitCleaned(inner.get(1))))
             .on("getOrCreateLog", call -> new RemoteReplica(node, call.get(0)).log().orElseThrow())

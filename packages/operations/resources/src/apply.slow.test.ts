@@ -282,6 +282,28 @@ test('the rejection of a secret does not quote it', async () => {
   assert.match(await plan({ owner: 'i', configs: [config] }), /^! invalid config(?![^]*sesame)/)
 })
 
+test('an export has each DENY entry once, in the long form of its address', async () => {
+  const acl = {
+    principal: 'User:eve',
+    operation: 'READ',
+    resourceType: 'TOPIC',
+    patternType: 'LITERAL',
+    resourceName: 'forms',
+  } as const
+  const denied = ['fd00::1', 'fd00::2', 'fd00:0:0:0:0:0:0:2']
+  await admin.createAcls([
+    ...denied.map((host) => ({ ...acl, permissionType: 'DENY', host }) as const),
+    { ...acl, permissionType: 'ALLOW', host: 'fd00::3' },
+  ])
+  const skipped: string[] = []
+  const { acls } = await importResources({ cluster }, 'k', 'forms', (line) => skipped.push(line))
+  assert.deepEqual(acls.map(({ host }) => host).sort(), [
+    'fd00:0:0:0:0:0:0:1',
+    'fd00:0:0:0:0:0:0:2',
+  ])
+  assert.deepEqual(skipped, ['Skipping an ACL of User:eve: its host fd00::3 matches no client'])
+})
+
 test('a throttle of a topic is compared only if it is declared', async () => {
   const throttled = {
     owner: 'j',

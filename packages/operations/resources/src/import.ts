@@ -70,9 +70,6 @@ export async function importResources(
   const wantedAcls = allAcls.filter((acl) =>
     isWanted(acl.resourceName, acl.principal.replace(/^User:/, '')),
   )
-  const unusable = new Set(wantedAcls.filter(({ host }) => aclHost(host) !== host))
-  for (const { principal, host } of unusable)
-    onSkipped(`Skipping an ACL of ${principal}: ${host} is no range or address in its long form`)
   const wantedConfigs = (await existingConfigs(admin)).filter(({ entity }) => isWanted(entity))
   return {
     owner,
@@ -88,10 +85,7 @@ export async function importResources(
     ),
     configs: free(configs, wantedConfigs),
     users: free(users, allUsers),
-    acls: free(
-      acls,
-      wantedAcls.filter((acl) => !unusable.has(acl)),
-    ),
+    acls: free(acls, effectiveAcls(wantedAcls, onSkipped)),
     quotas: free(quotas, allQuotas),
     connectors: free(
       connectors,
@@ -101,6 +95,21 @@ export async function importResources(
 }
 
 type Filter = (name: string) => boolean
+
+/** A DENY entry has effect with its address in any form. A file has only the long one. */
+function effectiveAcls(
+  stored: readonly RoleAcl[],
+  onSkipped: (message: string) => void,
+): RoleAcl[] {
+  const effective = new Map<string, RoleAcl>()
+  for (const acl of stored) {
+    const host = aclHost(acl.host)
+    if (host === undefined || (host !== acl.host && acl.permissionType !== 'DENY'))
+      onSkipped(`Skipping an ACL of ${acl.principal}: its host ${acl.host} matches no client`)
+    else effective.set(JSON.stringify({ ...acl, host }), { ...acl, host })
+  }
+  return [...effective.values()]
+}
 
 async function existingTopics(admin: Admin, isWanted: Filter): Promise<TopicResource[]> {
   const names = (await admin.listTopics())

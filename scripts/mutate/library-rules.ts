@@ -1,6 +1,7 @@
 import type { Rule } from './rules.ts'
 
 const NO_CLOCK = 'scripts/tidy.ts: layers, direct uses of clock and random numbers'
+const AS_NO_MEMBER = "offsets, { ...group, generationId: -1, memberId: '' },"
 
 /** The invariants of the libraries around the broker, and of the clients, in the form of rules.ts. */
 export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
@@ -222,7 +223,7 @@ export const libraryRules: Readonly<Record<string, readonly Rule[]>> = {
     {
       line: 'lost its membership',
       faults: [
-        { file: 'runtime/thread-producer.ts', code: 'group.generationId <= 0', broken: 'false' },
+        { file: 'runtime/thread-producer.ts', code: 'offsets, group,', broken: AS_NO_MEMBER },
       ],
     },
     {

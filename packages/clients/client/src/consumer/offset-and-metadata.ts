@@ -30,9 +30,12 @@ export interface OffsetAndTimestamp {
  */
 export interface ConsumerGroupMetadata {
   readonly groupId: string
-  /** The generation of a classic group, or the member epoch; -1 if the consumer is not a member. */
+  /**
+   * The generation of a classic group, or the member epoch. A consumer that has lost its membership
+   * keeps the last one. -1 before it has joined, and after it has unsubscribed.
+   */
   readonly generationId: number
-  /** Empty if the consumer is not a member. */
+  /** Empty if the generation is -1. */
   readonly memberId: string
   readonly groupInstanceId?: string
 }

@@ -86,6 +86,7 @@ export class ClassicMember implements GroupMember {
   #lastState = ''
   #sessionTimeoutMs: number
   #sessionsLostToBlocks = 0
+  #lastMembership = { generationId: -1, memberId: '' }
 
   constructor(
     cluster: Cluster,
@@ -227,8 +228,7 @@ export class ClassicMember implements GroupMember {
     const { groupInstanceId } = this.#settings
     return {
       groupId: this.#coordinator.groupId,
-      generationId: this.#core.generationId,
-      memberId: this.#core.memberId,
+      ...this.#lastMembership,
       ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
     }
   }
@@ -285,6 +285,8 @@ export class ClassicMember implements GroupMember {
   }
 
   #run(effects: readonly ClassicEffect[]): void {
+    const { isMember, generationId, memberId } = this.#core
+    if (isMember) this.#lastMembership = { generationId, memberId }
     for (const effect of effects) this.#perform(effect)
     if (this.#lastState !== this.#core.state) {
       this.#lastState = this.#core.state

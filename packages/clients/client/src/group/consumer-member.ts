@@ -63,6 +63,7 @@ export class ConsumerMember implements GroupMember {
   #lastState = ''
   #namesUnknownSinceMs: number | undefined
   #retryNamesAtMs = 0
+  #lastEpoch = -1
 
   constructor(
     cluster: Cluster,
@@ -189,10 +190,11 @@ export class ConsumerMember implements GroupMember {
   groupMetadata(): ConsumerGroupMetadata {
     this.#readBackup()
     const { groupInstanceId } = this.#settings
+    const generationId = this.#core.isMember ? this.#core.epoch : this.#lastEpoch
     return {
       groupId: this.#coordinator.groupId,
-      generationId: this.#core.isMember ? this.#core.epoch : -1,
-      memberId: this.#core.isMember ? this.#core.memberId : '',
+      generationId,
+      memberId: generationId < 0 ? '' : this.#core.memberId,
       ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
     }
   }
@@ -241,6 +243,7 @@ export class ConsumerMember implements GroupMember {
   }
 
   #run(effects: readonly ConsumerEffect[]): void {
+    if (this.#core.isMember) this.#lastEpoch = this.#core.epoch
     for (const effect of effects) this.#perform(effect)
     if (this.#lastState !== this.#core.state) {
       this.#lastState = this.#core.state

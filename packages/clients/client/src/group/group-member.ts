@@ -44,6 +44,10 @@ export interface GroupMember extends Identities {
    */
   topicsChanged(): void
   enforceRebalance(reason: string): void
+  /**
+   * A former member keeps its last generation: the coordinator would accept the offsets of a
+   * transaction that names none.
+   */
   groupMetadata(): ConsumerGroupMetadata
   readonly meters: MemberMeters
   readonly backup: BackupHeartbeats

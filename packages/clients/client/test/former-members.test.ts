@@ -80,4 +80,17 @@ for (const groupProtocol of ['classic', 'consumer'] as const) {
       assert.deepEqual(told, ['revoked'])
     })
   })
+
+  test(`${groupProtocol}: close() reports lost partitions if another consumer has taken the instance id`, async () => {
+    const config = { groupProtocol, groupInstanceId: 'one', maxPollIntervalMs: 300_000 }
+    await afterFirstRecord(config, async (fenced, kafka, world, told) => {
+      ;(await kafka.admin().removeMembersFromConsumerGroup('g', 'all')).all()
+      const successor = kafka.consumer({ ...SETTINGS, ...config })
+      successor.subscribe('t')
+      await successor.poll()
+      await sleep(world.clock, 6000)
+      await fenced.close()
+      assert.deepEqual(told, ['lost'])
+    })
+  })
 }

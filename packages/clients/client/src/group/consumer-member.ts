@@ -94,7 +94,7 @@ export class ConsumerMember implements GroupMember {
 
   /** The coordinator gives a partition to another member only after this one has released it. */
   get ownsPartitions(): boolean {
-    return this.isMember
+    return this.isMember && this.#core.state !== 'failed'
   }
 
   get wantsAttention(): boolean {

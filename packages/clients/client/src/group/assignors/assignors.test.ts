@@ -101,7 +101,7 @@ const group = fc.record({
   members: fc.uniqueArray(
     fc.record({
       id: fc.integer({ min: 0, max: 99 }),
-      wants: fc.subarray(['a', 'b', 'c', 'd'], { minLength: 1 }),
+      wants: fc.subarray(['a', 'b', 'c', 'd']),
     }),
     {
       selector: (member) => member.id,
@@ -170,5 +170,26 @@ for (const assignor of assignors) {
         assert.equal(sorted(second), sorted(first))
       }),
     )
+  })
+}
+
+for (const name of ['sticky', 'cooperative-sticky']) {
+  test(`${name} gives nothing to a member whose pattern matches no topic`, async () => {
+    const topics = new Map([['t', [0, 1].map((partition) => ({ partition, racks: [] }))]])
+    const member = {
+      userData: null,
+      ownedPartitions: [],
+      generationId: -1,
+      rackId: undefined,
+      groupInstanceId: undefined,
+    }
+    for (const idle of ['a', 'b']) {
+      const members = new Map(
+        ['a', 'b'].map((id) => [id, { ...member, topics: id === idle ? [] : ['t'] }]),
+      )
+      const assignment = await assignorNamed(name).assign(topics, members)
+      assert.deepEqual(assignment.get(idle), [])
+      assert.equal([...assignment.values()].flat().length, 2)
+    }
   })
 }

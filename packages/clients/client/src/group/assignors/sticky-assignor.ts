@@ -96,13 +96,11 @@ function assignSticky(
 }
 
 function haveEqualSubscriptions(members: ReadonlyMap<string, MemberSubscription>): boolean {
-  let first = new Set<string>()
-  for (const { topics } of members.values()) {
-    if (first.size === 0) first = new Set(topics)
-    else if (topics.length !== first.size || !topics.every((topic) => first.has(topic)))
-      return false
-  }
-  return true
+  const [first, ...others] = members.values()
+  const wanted = new Set(first?.topics)
+  return others.every(
+    ({ topics }) => topics.length === wanted.size && topics.every((topic) => wanted.has(topic)),
+  )
 }
 
 /**

@@ -26,3 +26,21 @@ for (const groupProtocol of ['classic', 'consumer'] as const)
     await using next = broker.client().consumer(settings)
     assert.equal((await next.committed([place])).get('t-0')?.offset, 4)
   })
+
+test('auto commit backs off while the coordinator fails, also if the consumer polls without a pause', async () => {
+  await using broker = await startKafka({ topics: ['t'] })
+  await broker.produce('t', ['v'])
+  await using consumer = broker
+    .client()
+    .consumer({ groupId: 'g', autoOffsetReset: 'earliest', autoCommitIntervalMs: 50 })
+  const place = { topic: 't', partition: 0 }
+  consumer.assign([place])
+  await consumer.poll()
+  const fault = broker.faults.fail('OffsetCommit', { error: 'NOT_COORDINATOR', next: Infinity })
+  const startMs = performance.now()
+  while (fault.hits < 4) await consumer.poll({ timeoutMs: 0 })
+  assert.ok(performance.now() - startMs > 500, 'it waits about 100, 200 and 400 ms')
+  fault.remove()
+  while ((await consumer.committed([place])).get('t-0')?.offset !== 1)
+    await consumer.poll({ timeoutMs: 20 })
+})

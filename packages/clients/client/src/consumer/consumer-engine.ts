@@ -1,4 +1,4 @@
-import { sleep, Wakeup } from '@samsa/ports'
+import { backoffMs, sleep, Wakeup } from '@samsa/ports'
 import type { Cluster } from '../cluster.ts'
 import { Deadline } from '../deadline.ts'
 import type { Limits } from '../deadline.ts'
@@ -145,6 +145,8 @@ export class ConsumerEngine {
         isAutomatic: isAutoCommit,
         intervalMs: settings.autoCommitIntervalMs,
         timeoutMs: settings.defaultApiTimeoutMs,
+        backoffMs: (failures: number) =>
+          backoffMs(failures, cluster.world.random, cluster.retryBackoff),
       }
       this.commits = new Commits(
         this.offsets,

@@ -17,6 +17,8 @@ export interface CommitSettings {
   readonly intervalMs: number
   /** `default.api.timeout.ms` */
   readonly timeoutMs: number
+  /** The backoff after this number of consecutive failures, counted from 0. */
+  backoffMs(failures: number): number
 }
 
 /** Calls of `commitAsync` that are sent as one commit. */
@@ -61,6 +63,9 @@ export class Commits {
   #timer: Timer | undefined
   #isDue = false
   #isBusy = false
+  /** Of auto commit, since a commit last succeeded. */
+  #failures = 0
+  #retryAtMs = 0
   readonly meters: CommitMeters = { commits: 0, failures: 0, latencyMs: 0, latencyMaxMs: 0 }
 
   constructor(
@@ -212,6 +217,7 @@ export class Commits {
    */
   automatic(): void {
     if (!this.#isDue || this.#isBusy) return
+    if (this.#failures > 0 && this.#clock.monotonicMs() < this.#retryAtMs) return
     this.#isDue = false
     // Unchanged offsets too: `offsets.retention.minutes` may count from the last commit.
     const offsets = this.committable()
@@ -222,6 +228,8 @@ export class Commits {
         () => this.#done(offsets),
         (error: unknown) => {
           const reason = unwrapped(error)
+          if (mayPass(reason))
+            this.#retryAtMs = this.#clock.monotonicMs() + this.#settings.backoffMs(this.#failures++)
           // During a rebalance commits fail. Revoked partitions have already been committed.
           if (mayPass(reason) || reason instanceof RebalanceInProgressError) this.#isDue = true
           else this.#warn(`Auto commit failed: ${messageOf(reason)}`)
@@ -258,6 +266,7 @@ export class Commits {
   }
 
   #done(offsets: readonly TopicPartitionOffset[]): void {
+    this.#failures = 0
     for (const { topic, partition, offset } of offsets) {
       const state = this.#subscription.state(topic, partition)
       if (state !== undefined) state.committedOffset = offset

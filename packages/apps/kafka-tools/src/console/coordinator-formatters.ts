@@ -14,7 +14,7 @@ import type { FormatterFactory } from './formatter.ts'
 
 type RecordTypes = { readonly [type: number]: CoordinatorRecordType }
 
-/** Prints records of an internal topic as JSON, and omits those of other types. */
+/** Prints records of an internal topic as lines of JSON, and omits those of other types. */
 function coordinatorFormatter(
   types: RecordTypes,
   allowed: (type: number) => boolean,
@@ -29,7 +29,7 @@ function coordinatorFormatter(
     if (schemas === undefined || !allowed(type)) return undefined
     try {
       const keyJson = messageJson(schemas.key, 0, decodeMessage(schemas.key, 0, key, 2))
-      if (value === null) return `{"key":{"type":${type},"data":${keyJson}},"value":null}`
+      if (value === null) return `{"key":{"type":${type},"data":${keyJson}},"value":null}\n`
       const version = value.readInt16BE()
       const { lowest, highest } = parseVersions(schemas.value.validVersions)
       if (version < lowest || version > highest)
@@ -39,7 +39,7 @@ function coordinatorFormatter(
         version,
         decodeMessage(schemas.value, version, value, 2),
       )
-      return `{"key":{"type":${type},"data":${keyJson}},"value":{"version":${version},"data":${valueJson}}}`
+      return `{"key":{"type":${type},"data":${keyJson}},"value":{"version":${version},"data":${valueJson}}}\n`
     } catch (error) {
       throw unreadable(record.offset, messageOf(error))
     }

@@ -24,3 +24,20 @@ test('a topology is printed node by node, with predecessors and successors', () 
 `,
   )
 })
+
+test('global stores have the numbers that no subtopology has', () => {
+  const node = {
+    name: 'n',
+    nodeType: 1,
+    sourceTopics: [],
+    sinkTopic: null,
+    stores: [],
+    successors: [],
+  }
+  const store = { source: node, processor: node }
+  const text = topologyText({
+    subtopologies: ['1', '2'].map((subtopologyId) => ({ subtopologyId, nodes: [] })),
+    globalStores: [store, store],
+  })
+  assert.deepEqual(text.match(/\d+(?= for global store)/g), ['0', '3'])
+})

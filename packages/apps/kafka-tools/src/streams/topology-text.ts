@@ -10,13 +10,15 @@ const PROCESSOR = 2
  * A topology as Kafka Streams describes its own: every node with what comes before and after it.
  */
 export function topologyText({ subtopologies, globalStores }: Topology): string {
+  // The description has no numbers for global stores. They are counted with the subtopologies.
+  const free = Array.from(
+    { length: subtopologies.length + globalStores.length },
+    (_, id) => `${id}`,
+  ).filter((id) => !subtopologies.some(({ subtopologyId }) => subtopologyId === id))
   const parts = [
     ...subtopologies.map(({ subtopologyId, nodes }) => subtopology(subtopologyId, nodes)),
     ...globalStores.map(({ source, processor }, at) =>
-      subtopology(`${subtopologies.length + at} for global store (will not generate tasks)`, [
-        source,
-        processor,
-      ]),
+      subtopology(`${free[at]} for global store (will not generate tasks)`, [source, processor]),
     ),
   ]
   return `Topologies:\n${parts.join('')}`

@@ -1,6 +1,6 @@
-import type { StreamsGroupDescription, TopicPartition } from '@samsa/client'
+import type { GroupOffsets, StreamsGroupDescription, TopicPartition } from '@samsa/client'
 import { partitionsOfTasks } from '@samsa/service-kit/cluster'
-import { partitionName } from '@samsa/stdx'
+import { parsePartitionKey, partitionName } from '@samsa/stdx'
 import { javaFuture } from '../cluster/kafka-error.ts'
 import { printError } from '../groups/group-tool.ts'
 import type { GroupTool } from '../groups/group-tool.ts'
@@ -85,7 +85,8 @@ export async function printStreamsOffsets(
 ): Promise<void> {
   const { io, admin, timeoutMs } = tool
   const { groupId } = group
-  const partitions = inMapOrder(activePartitions(group))
+  const committed = await committedOffsets(tool, groupId)
+  const partitions = inMapOrder(shownPartitions(group, committed))
   const at = async (
     offset: 'earliest' | 'latest',
   ): Promise<ReadonlyMap<string, { readonly offset: number }>> =>
@@ -99,9 +100,8 @@ export async function printStreamsOffsets(
     )
   const starts = await at('earliest')
   const ends = await at('latest')
-  const committed = await committedOffsets(tool, groupId)
-  if (!hasMembers(group)) return
-  sayState(io, group)
+  if (!hasMembers(group) && partitions.length === 0) return
+  if (group.state === 'Empty') io.err(`\nStreams group '${groupId}' has no active members.\n`)
   const rows = partitions.map((partition) => ({
     ...partition,
     current: committedAt(committed, partition),
@@ -120,15 +120,30 @@ export async function printStreamsOffsets(
   io.out(table)
 }
 
-/** The input partitions of the members' active tasks. */
-function activePartitions(group: StreamsGroupDescription): TopicPartition[] {
+/** The input partitions that belong to an active task or have a committed offset. */
+function shownPartitions(
+  group: StreamsGroupDescription,
+  committed: GroupOffsets,
+): TopicPartition[] {
   const tasks = group.members.flatMap(({ assignment }) => assignment.activeTasks)
   const known = new Set(group.topology?.subtopologies?.map(({ subtopologyId }) => subtopologyId))
   const unknown = tasks.find(({ subtopologyId }) => !known.has(subtopologyId))
   if (unknown !== undefined)
     throw illegalArgument(`Subtopology ${unknown.subtopologyId} not found in group description!`)
+  const inputs = new Set(
+    group.topology?.subtopologies?.flatMap(({ sourceTopics, repartitionSourceTopics }) => [
+      ...sourceTopics,
+      ...repartitionSourceTopics.map(({ name }) => name),
+    ]),
+  )
+  const withOffsets = [...committed.keys()]
+    .map(parsePartitionKey)
+    .filter(({ topic }) => inputs.has(topic))
   const found = new Map(
-    partitionsOfTasks(group, tasks).map((partition) => [partitionName(partition), partition]),
+    [...partitionsOfTasks(group, tasks), ...withOffsets].map((partition) => [
+      partitionName(partition),
+      partition,
+    ]),
   )
   return [...found.values()]
 }

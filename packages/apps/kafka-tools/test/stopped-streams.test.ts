@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { KafkaStreams, StreamsBuilder } from '@samsa/streams'
 import { startKafka } from '@samsa/testing'
+import { consumerGroupCommand } from '../src/groups/consumer-group-command.ts'
 import { streamsGroupCommand } from '../src/streams/group-command.ts'
 import { run } from './tool-run.ts'
 
@@ -27,4 +28,11 @@ test('kafka-streams-groups describes the offsets of a group without members', as
   const { out, err } = await run(streamsGroupCommand, [...GROUP, '--describe', '--verbose'])
   assert.match(out, /^app +in +0 +1 +\S+ +2 +1 *$/m)
   assert.match(err, /'app' has no active members/)
+})
+
+test('kafka-consumer-groups does not reset a streams group', async () => {
+  const reset = ['--reset-offsets', '--topic=in', '--to-earliest', '--execute']
+  const { out } = await run(consumerGroupCommand, [...GROUP, ...reset])
+  assert.equal((await broker.groups.offsets('app'))[0]?.offset, 1)
+  assert.match(out, /kafka-streams-groups/)
 })

@@ -39,11 +39,25 @@ export async function resetOffsets(tool: GroupTool): Promise<void> {
   const { io, options, admin, timeoutMs } = tool
   const results = await resetInactive(tool, await chosenConsumerGroups(tool), {
     describe: (ids) => admin.describeConsumerGroups(ids, { timeoutMs }),
-    reset: async (groupId) =>
-      await resetGroup(tool, groupId, await partitionsToReset(tool, groupId)),
+    async reset(groupId, exists) {
+      if (exists || !(await isStreamsGroup(tool, groupId)))
+        return await resetGroup(tool, groupId, await partitionsToReset(tool, groupId))
+      printError(io, `Reset the streams group '${groupId}' with kafka-streams-groups.`)
+      return []
+    },
   })
   if (options.has('export')) exportCsv(tool, results)
   else printPositions(io, results)
+}
+
+/** A broker describes it as a missing consumer group, but would accept its new offsets. */
+async function isStreamsGroup({ admin, timeoutMs }: GroupTool, groupId: string): Promise<boolean> {
+  const outcome = (await java(admin.describeStreamsGroups([groupId], { timeoutMs }))).get(groupId)
+  if (!(outcome instanceof Error)) return true
+  const error = asJavaError(outcome)
+  if (['GroupIdNotFoundException', 'UnsupportedVersionException'].includes(error.simpleName))
+    return false
+  throw runtimeException(executionException(error))
 }
 
 interface ResetSteps {

@@ -187,6 +187,22 @@ test('a group and its offsets survive kill -9 of the broker', async () => {
   })
 })
 
+test('a SyncGroup that arrives while the coordinator loads asks the member to join again', async () => {
+  const cluster = simCluster(12, SETTINGS, undefined, {
+    serving: ({ groups }) => {
+      groups.ask = () => errors.COORDINATOR_LOAD_IN_PROGRESS.code
+    },
+  })
+  await cluster.ready()
+  await cluster.client(async (_world, connect) => {
+    const rpc = connect()
+    const member = { groupId: 'g', memberId: 'm', generationId: 1 }
+    const { errorCode } = await rpc.request(syncGroup, 3, member)
+    assert.equal(errorCode, errors.REBALANCE_IN_PROGRESS.code)
+    rpc.close()
+  })
+})
+
 test('offsets are committed and fetched with every version', async () => {
   const cluster = simCluster(12, SETTINGS)
   await cluster.ready()

@@ -24,6 +24,9 @@ export const syncGroup = brokerHandler(apis.SyncGroup, {
     const error = context.groups.ask(request.groupId, (shard, nowMs) =>
       shard.sync(nowMs, { request, to: (body) => call.reply(body) }),
     )
+    // Java's classic consumer does not retry this error here, and fails (KAFKA-21468).
+    if (error === code.COORDINATOR_LOAD_IN_PROGRESS)
+      return { errorCode: code.REBALANCE_IN_PROGRESS }
     return error === 0 ? LATER : { errorCode: error }
   },
 })

@@ -119,3 +119,27 @@ test('batches that a worker rejects or recompresses get the normal response', as
     rpc.close()
   })
 })
+
+test('a response lists 10,000 invalid records, and then the first of each batch', async () => {
+  const cluster = simCluster(13)
+  await cluster.ready()
+  await cluster.client(async (world, connect) => {
+    const rpc = connect()
+    await createTopic(rpc, 'keyed', 3, { 'cleanup.policy': 'compact' })
+    const keyless = { timestamp: world.clock.nowMs(), value: Buffer.from('x') }
+    const records = buildBatch(
+      {},
+      Array.from({ length: 6000 }, () => keyless),
+    )
+    const partitionData = [0, 1, 2].map((index) => ({ index, records }))
+    const { responses } = await rpc.request(
+      { request: ProduceRequest, response: ProduceResponse },
+      9,
+      { acks: -1, timeoutMs: 10_000, topicData: [{ name: 'keyed', partitionData }] },
+    )
+    assert.deepEqual(
+      responses[0]?.partitionResponses.map(({ recordErrors }) => recordErrors.length),
+      [6000, 4000, 1],
+    )
+  })
+})

@@ -35,6 +35,8 @@ type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 const TURN_MS = 2
 /** How often a request looks whether the full queue of a directory has room again. */
 const ROOM_POLL_MS = { moving: 1, stalled: 50 }
+/** A response is encoded in one turn. After so many record errors, it has one for each batch. */
+const MAX_RECORD_ERRORS = 10_000
 
 /**
  * Appends the partitions of one produce request in their order. A typical request is complete when
@@ -53,6 +55,7 @@ export class ProduceAppend {
     []
   #traced: TracedRecord[] | undefined
   #failed = false
+  #recordErrorCount = 0
   #uncommitted = 0
   #deferred = false
   #isQueued = false
@@ -400,7 +403,9 @@ export class ProduceAppend {
     const result = this.#reject(partition.index, errorCode)
     result.errorMessage = errorMessage
     result.logStartOffset = logStartOffset
-    result.recordErrors = recordErrors.map((error) => ({
+    const listed = recordErrors.slice(0, Math.max(1, MAX_RECORD_ERRORS - this.#recordErrorCount))
+    this.#recordErrorCount += listed.length
+    result.recordErrors = listed.map((error) => ({
       batchIndex: error.batchIndex,
       batchIndexErrorMessage: error.message,
     }))

@@ -49,6 +49,18 @@ export class ScriptedHost extends ScriptedEffects<GroupRecord, ShareStateRequest
     return shard
   }
 
+  /** Removes the tombstones of this type, as for a load that compaction overtakes. */
+  dropTombstones(type: GroupRecord['type']): void {
+    const kept = this.log.filter(
+      (entry) =>
+        'isCommitted' in entry ||
+        entry.value !== null ||
+        decodeGroupRecord(entry.key, null)?.type !== type,
+    )
+    assert.ok(kept.length < this.log.length, 'the log has such a tombstone')
+    this.log.splice(0, Infinity, ...kept)
+  }
+
   /** A marker is written and applied. */
   endTransaction(producerId: number, isCommitted: boolean): void {
     this.log.push({ producerId, isCommitted })

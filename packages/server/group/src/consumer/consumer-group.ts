@@ -116,7 +116,9 @@ export class ConsumerGroup extends ModernGroup {
     if (member.instanceId !== null) this.#staticMembers.set(member.instanceId, member.memberId)
   }
 
+  /** Also removes its target, whose own tombstone compaction may have dropped (KAFKA-21102). */
   removeMember(memberId: string): void {
+    this.target.delete(memberId)
     const member = this.#members.get(memberId)
     if (member === undefined) return
     this.#count(member, undefined)

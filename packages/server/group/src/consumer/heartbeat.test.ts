@@ -37,3 +37,19 @@ test('a heartbeat without changes reads no other member', () => {
   consumers.beat(host, 'a', new Values(new Map(), new Set()), say)
   assert.deepEqual(results, [`a epoch=${group.groupEpoch}`])
 })
+
+test('the partitions of a member that has left are assigned without the tombstone of its target', () => {
+  const host = new ScriptedHost(defaultGroupSettings)
+  host.setTopic('t', 2)
+  const consumers = new ConsumerScript()
+  const results: string[] = []
+  const say = (line: string): void => void results.push(line)
+  const none = new Values(new Map(), new Set())
+  consumers.join(host, 'a', none, say)
+  consumers.leave(host, 'a', none, say)
+  host.dropTombstones('ConsumerGroupTargetAssignmentMember')
+  host.restart()
+  host.advance(1000)
+  consumers.join(host, 'b', none, say)
+  assert.equal(results.at(-1), 'b epoch=4 has t:0,1')
+})

@@ -79,6 +79,16 @@ test('a share group assigns only initialized partitions, and added partitions st
   assert.deepEqual(host.beat('a', 5, ['missing']), [6, []])
 })
 
+test('the tombstone of a member of a share group also removes its target', () => {
+  const host = new ShareHost()
+  host.beat('a', 0)
+  host.beat('a', -1)
+  host.dropTombstones('ShareGroupTargetAssignmentMember')
+  const group = host.loadedShard().group('g')
+  assert.ok(group?.type === 'share')
+  assert.equal(group.target.members.size, 0)
+})
+
 test('members of a share group are fenced, limited and expired, also by the next coordinator', () => {
   const host = new ShareHost()
   assert.equal(host.beat('a', 1), code.GROUP_ID_NOT_FOUND)

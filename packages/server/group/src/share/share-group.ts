@@ -106,8 +106,10 @@ export class ShareGroup extends ModernGroup {
           this.#members.get(key.memberId)?.subscribedTopicNames ?? [],
           names,
         )
-        if (value === null) this.#members.delete(key.memberId)
-        else
+        if (value === null) {
+          this.#members.delete(key.memberId)
+          this.target.members.delete(key.memberId)
+        } else
           this.#update(key.memberId, {
             rackId: value.rackId,
             clientId: value.clientId,

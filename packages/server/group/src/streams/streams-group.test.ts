@@ -109,6 +109,15 @@ test('a static member that has missed the response to its join gets its tasks wi
   assert.equal(a.tasks.size, 4)
 })
 
+test('the tombstone of a member of a streams group also removes its target', () => {
+  const host = hostWith()
+  const a = new StreamsClient(host, 'a')
+  a.beat()
+  a.beat({ memberEpoch: -1 })
+  host.dropTombstones('StreamsGroupTargetAssignmentMember')
+  assert.equal(buildGroup({ shard: host.loadedShard() }).target.tasks.size, 0)
+})
+
 test('a member cannot take the place of another static member', () => {
   const host = hostWith()
   const a = new StreamsClient(host, 'a', { instanceId: 'i' })

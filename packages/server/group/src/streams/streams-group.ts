@@ -128,6 +128,7 @@ export class StreamsGroup {
   removeMember(memberId: string): void {
     this.#release(memberId)
     this.#members.delete(memberId)
+    this.target.tasks.delete(memberId)
     this.unlogged.offsets.delete(memberId)
     if (this.#members.size === 0) this.unlogged.shutdownRequester = undefined
   }

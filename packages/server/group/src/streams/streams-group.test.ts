@@ -130,6 +130,33 @@ test('a member cannot take the place of another static member', () => {
   assert.deepEqual([a.tasks.size, b.tasks.size], [2, 2])
 })
 
+test('a member may list the copartition groups and their topics in another order', () => {
+  const host = hostWith()
+  const join = (memberId: string, ...groups: [number[], number[]][]): number | undefined => {
+    const subtopologies = [
+      { subtopologyId: '0', sourceTopics: ['in'], repartitionSinkTopics: ['r', 's'] },
+      {
+        subtopologyId: '1',
+        sourceTopics: ['a', 'b', 'c'],
+        repartitionSourceTopics: [{ name: 'r' }, { name: 's' }],
+        copartitionGroups: groups.map(([sourceTopics, repartitionSourceTopics]) => ({
+          sourceTopics,
+          repartitionSourceTopics,
+        })),
+      },
+    ]
+    return new StreamsClient(host, memberId).send({ topology: { subtopologies } }).errorCode
+  }
+  const [up, down] = [
+    [0, 1],
+    [1, 0],
+  ] satisfies [number[], number[]]
+  assert.equal(join('a', [up, down], [[2], []]), undefined)
+  host.restart()
+  assert.equal(join('b', [[2], []], [down, up]), undefined)
+  assert.equal(join('c', [[2], up], [up, []]), errors.INVALID_REQUEST.code)
+})
+
 test('a task moves to its standby, or else to the member with the most of its state', () => {
   const host = hostWith({ standbyReplicas: 1 }, 1)
   const offsets = (offset: number): object => ({

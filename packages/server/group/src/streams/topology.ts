@@ -32,10 +32,21 @@ export function collectRequiredTopics(topology: Topology): Set<string> {
 }
 
 export function sameTopology(a: Topology, b: Topology): boolean {
-  return (
-    a.epoch === b.epoch &&
-    sameData(a.subtopologies.toSorted(bySubtopology), b.subtopologies.toSorted(bySubtopology))
-  )
+  return a.epoch === b.epoch && sameData(inFixedOrder(a), inFixedOrder(b))
+}
+
+/** Instances of one application can list the topics of a join in different orders (KAFKA-21302). */
+function inFixedOrder({ subtopologies }: Topology): unknown[] {
+  return subtopologies.toSorted(bySubtopology).map((subtopology) => ({
+    ...subtopology,
+    copartitionGroups: subtopology.copartitionGroups
+      .map(({ sourceTopics, sourceTopicRegex, repartitionSourceTopics }) =>
+        [sourceTopics, sourceTopicRegex, repartitionSourceTopics]
+          .map((indexes) => indexes.toSorted((a, b) => a - b).join())
+          .join('/'),
+      )
+      .sort(),
+  }))
 }
 
 /** The checks of a topology that do not depend on the topics that exist. */

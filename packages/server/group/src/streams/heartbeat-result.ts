@@ -43,10 +43,12 @@ export function heartbeatResult(
     !sameData(before.metadata.userEndpoint, userEndpoint) || (hasNewTasks && userEndpoint !== null)
   if (haveEndpointsChanged) unlogged.endpointEpoch++
   // The member may have missed a response. Apache Kafka does not repeat the tasks then.
-  const reportsOthers = owned !== undefined && !sameTasks(owned, after.assigned)
+  const wasBehind = unlogged.behind.delete(after.memberId)
+  const reportsOthers = owned === undefined ? wasBehind : !sameTasks(owned, after.assigned)
   const isBehind =
     request.memberEpoch !== before.memberEpoch || (reportsOthers && change.statuses.length === 0)
   const needsTasks = hasNewTasks || request.memberEpoch === 0 || isBehind
+  if (reportsOthers && !needsTasks) unlogged.behind.add(after.memberId)
   const isNewGroup = scope.groups.get(group.groupId) !== group
   return {
     memberId: after.memberId,

@@ -118,6 +118,26 @@ test('the tombstone of a member of a streams group also removes its target', () 
   assert.equal(buildGroup({ shard: host.loadedShard() }).target.tasks.size, 0)
 })
 
+test('a member that has missed a response gets its tasks once the next target is no longer delayed', () => {
+  const host = hostWith({ assignmentIntervalMs: 1000 })
+  const [a, b] = [new StreamsClient(host, 'a'), new StreamsClient(host, 'b')]
+  a.beat()
+  host.advance(1000)
+  b.beat()
+  // The lost response asks it to give up two tasks, and leaves its epoch as it is.
+  assert.equal(a.send().memberEpoch, a.epoch)
+  new StreamsClient(host, 'c').beat()
+  const { status, activeTasks } = a.beat()
+  assert.match(status?.[0]?.statusDetail ?? '', /^Assignment delayed/)
+  assert.equal(activeTasks, undefined)
+  host.advance(1000)
+  // Java's client reports its tasks only after a failure or a change.
+  const unchanged = { activeTasks: null, standbyTasks: null, warmupTasks: null }
+  a.beat(unchanged)
+  assert.equal(a.tasks.size, 2)
+  assert.equal(a.beat(unchanged).activeTasks, undefined)
+})
+
 test('a member cannot take the place of another static member', () => {
   const host = hostWith()
   const a = new StreamsClient(host, 'a', { instanceId: 'i' })

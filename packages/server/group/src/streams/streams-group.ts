@@ -31,6 +31,11 @@ interface Unlogged {
     string,
     { readonly taskOffsets: TaskOffsets; readonly taskEndOffsets: TaskOffsets }
   >
+  /**
+   * Members that reported other tasks than theirs while the target was delayed. They get theirs
+   * after the delay, even if they do not report again.
+   */
+  readonly behind: Set<string>
   /** The first member that asked the whole application to stop. */
   shutdownRequester?: string | undefined
   /** Rises when the partitions behind an endpoint change. */
@@ -63,6 +68,7 @@ export class StreamsGroup {
   readonly target = { epoch: 1, timestampMs: 0, tasks: new Map<string, Tasks>() }
   readonly unlogged: Unlogged = {
     offsets: new Map(),
+    behind: new Set(),
     endpointEpoch: 0,
     descriptionRequestedMs: -Infinity,
   }
@@ -130,6 +136,7 @@ export class StreamsGroup {
     this.#members.delete(memberId)
     this.target.tasks.delete(memberId)
     this.unlogged.offsets.delete(memberId)
+    this.unlogged.behind.delete(memberId)
     if (this.#members.size === 0) this.unlogged.shutdownRequester = undefined
   }
 

@@ -100,7 +100,7 @@ function withRequest(
   const metadata = {
     ...known,
     instanceId: request.instanceId ?? known.instanceId,
-    rackId: request.rackId ?? known.rackId,
+    rackId: request.rackId ?? (request.memberEpoch === 0 ? null : known.rackId),
     clientId,
     clientHost,
     rebalanceTimeoutMs:

@@ -138,6 +138,18 @@ test('a member that has missed a response gets its tasks once the next target is
   assert.equal(a.beat(unchanged).activeTasks, undefined)
 })
 
+test('a static member keeps its rack between heartbeats, and loses it if it returns without one', () => {
+  const host = hostWith()
+  const rackId = (): unknown => buildGroup(host).staticMember('i')?.metadata.rackId
+  const a = new StreamsClient(host, 'a', { instanceId: 'i' })
+  a.beat({ rackId: 'r' })
+  a.beat()
+  assert.equal(rackId(), 'r')
+  a.beat({ memberEpoch: -2 })
+  new StreamsClient(host, 'b', { instanceId: 'i', processId: 'a' }).beat()
+  assert.equal(rackId(), null)
+})
+
 test('a member cannot take the place of another static member', () => {
   const host = hostWith()
   const a = new StreamsClient(host, 'a', { instanceId: 'i' })

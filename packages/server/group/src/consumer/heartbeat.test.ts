@@ -53,3 +53,27 @@ test('the partitions of a member that has left are assigned without the tombston
   consumers.join(host, 'b', none, say)
   assert.equal(results.at(-1), 'b epoch=4 has t:0,1')
 })
+
+test('if the assignor fails, the member gets an error and nothing is written', () => {
+  const host = new ScriptedHost(defaultGroupSettings)
+  host.setTopic('t', 2)
+  const consumers = new ConsumerScript()
+  const results: string[] = []
+  const say = (line: string): void => void results.push(line)
+  const none = new Values(new Map(), new Set())
+  consumers.join(host, 'a', none, say)
+  const group = host.shard.group('g')
+  assert(group?.type === 'consumer')
+  // Samsa writes no target with a partition that does not exist, but it may load one.
+  group.target.set('a', new Map([[host.topics.topic('t')?.id ?? '', new Set([0, 1, 2])]]))
+  host.advance(1000)
+  const written = host.log.length
+  consumers.join(host, 'b', none, say)
+  assert.equal(
+    results.at(-1),
+    'b UNKNOWN_SERVER_ERROR: Failed to compute a new target assignment for epoch 3: Partitions were left unassigned',
+  )
+  assert.deepEqual([host.log.length, [...group.members.keys()]], [written, ['a']])
+  consumers.beat(host, 'a', none, say)
+  assert.equal(results.at(-1), 'a epoch=2')
+})

@@ -161,6 +161,28 @@ simulated(
   },
 )
 
+simulated('a thread that cannot return to its last commit fails', async (cluster) => {
+  const called = Promise.withResolvers<void>()
+  const topology = counting((value) => {
+    called.resolve()
+    return value
+  })
+  const streams = await cluster.start(topology, {
+    ...EXACTLY_ONCE,
+    taskTimeoutMs: 5000,
+    producer: { maxBlockMs: 2000, deliveryTimeoutMs: 3000, requestTimeoutMs: 1000 },
+    // The session outlasts the outage, so no rebalance brings the tasks back.
+    consumer: { sessionTimeoutMs: 45_000 },
+  })
+  await cluster.send('in', 'a=x')
+  await called.promise
+  cluster.broker.kill()
+  await cluster.sleep(14_000)
+  cluster.broker.start()
+  await cluster.until('the failure', () => streams.state() === 'ERROR' || streams.state())
+  await assert.rejects(streams.stopped(), /cannot return to their last commit.*initTransactions/)
+})
+
 simulated('an instance that cannot reach its cluster closes at once', async (cluster) => {
   const global = buildTopology((builder) => builder.globalTable('in'))
   for (const [topology, config] of [

@@ -145,10 +145,18 @@ export class Committer {
     await this.rollBack(leaving)
   }
 
+  /** If it throws, the thread must end. */
   async rollBack(leaving: readonly AssignedTask[]): Promise<void> {
     this.hasWork = false
     this.#beforeRollBack()
-    await this.#tasks.rollBack(leaving)
+    try {
+      await this.#tasks.rollBack(leaving)
+    } catch (cause) {
+      if (!isRecoverable(cause)) throw cause
+      // The tasks are closed by now. After another recovery the thread would run on without them.
+      const message = `The tasks cannot return to their last commit: ${asError(cause).message}`
+      throw new StreamsError(message, { cause })
+    }
   }
 
   get #nowMs(): number {

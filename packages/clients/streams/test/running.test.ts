@@ -113,6 +113,19 @@ for (const groupProtocol of ['classic', 'streams'] as const) {
   )
 }
 
+simulated('a delayed assignment does not count towards task.timeout.ms', async (cluster) => {
+  const configs = [
+    { name: 'streams.assignment.interval.ms', value: '10000', operation: 'SET' },
+  ] as const
+  ;(await cluster.admin.incrementalAlterConfigs([{ type: 'GROUP', name: 'app', configs }])).all()
+  const copying = buildTopology((builder) => builder.stream('in').to('out'))
+  const config = { groupProtocol: 'streams', taskTimeoutMs: 2000 } as const
+  const first = await cluster.start(copying, config)
+  const second = cluster.instance(copying, config)
+  await Promise.race([second.start(), first.stopped()])
+  await cluster.until('balance', () => runningTasks(first) === 1 && runningTasks(second) === 1)
+})
+
 simulated('stream time survives a restart', async (cluster) => {
   const topology = buildTopology((builder) =>
     builder

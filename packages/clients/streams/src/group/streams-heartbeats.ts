@@ -348,16 +348,14 @@ export class StreamsHeartbeats {
     const mismatch = detailOf(Status.incorrectlyPartitionedTopics)
     if (mismatch !== undefined) throw new TaskAssignmentError(mismatch)
     this.isSourceMissing = detailOf(Status.missingSourceTopics) !== undefined
-    const reason =
-      detailOf(Status.missingSourceTopics) ??
-      detailOf(Status.missingInternalTopics) ??
-      detailOf(Status.assignmentDelayed)
+    const reason = detailOf(Status.missingSourceTopics) ?? detailOf(Status.missingInternalTopics)
     this.#waitingSinceMs = reason === undefined ? undefined : (this.#waitingSinceMs ?? nowMs)
     if (nowMs - (this.#waitingSinceMs ?? nowMs) > this.#app.config.taskTimeoutMs)
       throw new TaskAssignmentError(
         `The group has not become ready within task.timeout.ms: ${reason}`,
       )
-    return reason === undefined
+    // A delay is a setting of the group and ends by itself, so it has no timeout.
+    return reason === undefined && detailOf(Status.assignmentDelayed) === undefined
   }
 
   #describe(): void {

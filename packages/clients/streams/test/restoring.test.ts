@@ -32,6 +32,15 @@ async function commit(cluster: SimulatedStreams, topic: string, offset: number):
   ;(await cluster.admin.alterConsumerGroupOffsets('app', offsets)).all()
 }
 
+/** As retention does after a quiet time. */
+async function emptyChangelog(cluster: SimulatedStreams): Promise<void> {
+  const topic = 'app-counts-changelog'
+  const configs = [{ name: 'cleanup.policy', value: 'compact,delete', operation: 'SET' }] as const
+  ;(await cluster.admin.incrementalAlterConfigs([{ type: 'TOPIC', name: topic, configs }])).all()
+  const everything = [0, 1].map((partition) => ({ topic, partition, beforeOffset: -1 }))
+  ;(await cluster.admin.deleteRecords(everything)).all()
+}
+
 function watch(streams: KafkaStreams, store: string): RestoreEvent[] {
   const events: RestoreEvent[] = []
   const note = (event: RestoreEvent): void => void (event.store === store && events.push(event))
@@ -111,15 +120,36 @@ simulated('a store is kept if its changelog has only lost the last marker', asyn
   await cluster.send('in', 'a=', 'a=')
   await cluster.read('out', 2)
   await first.close()
-  // As retention does after a quiet time.
-  const topic = 'app-counts-changelog'
-  const configs = [{ name: 'cleanup.policy', value: 'compact,delete', operation: 'SET' }] as const
-  ;(await cluster.admin.incrementalAlterConfigs([{ type: 'TOPIC', name: topic, configs }])).all()
-  const everything = [0, 1].map((partition) => ({ topic, partition, beforeOffset: -1 }))
-  ;(await cluster.admin.deleteRecords(everything)).all()
+  await emptyChangelog(cluster)
   await cluster.start(counting(), EXACTLY_ONCE)
   await cluster.send('in', 'a=')
   assert.equal((await cluster.read('out', 3)).at(-1), 'a=3')
+})
+
+simulated('a standby of a table whose input has expired counts as caught up', async (cluster) => {
+  const table = () => optimized((builder) => builder.table('in', { store: 'prices' }))
+  const config = { acceptableRecoveryLag: 0 }
+  await cluster.send('in', 'a=1', 'd=1')
+  const first = await cluster.start(table(), config)
+  await cluster.sleep(1000)
+  const everything = [0, 1].map((partition) => ({ topic: 'in', partition, beforeOffset: -1 }))
+  ;(await cluster.admin.deleteRecords(everything)).all()
+  const second = await cluster.start(table(), { ...config, stateDir: '/second' })
+  await cluster.until('the move', () => runningTasks(first) === 1 && runningTasks(second) === 1)
+})
+
+simulated('a store that is restored from an emptied changelog is at its end', async (cluster) => {
+  const first = await cluster.start(counting())
+  await cluster.send('in', 'a=', 'd=')
+  await cluster.read('out', 2)
+  await first.close()
+  await emptyChangelog(cluster)
+  const second = await cluster.start(counting(), { stateDir: '/empty' })
+  const tasks = second.metadataForLocalThreads().flatMap((thread) => thread.activeTasks)
+  assert.deepEqual(
+    tasks.flatMap((task) => task.stores.map(({ offset }) => offset)),
+    [1, 1],
+  )
 })
 
 simulated('state.cleanup.dir.max.age.ms also applies to global stores', async (cluster) => {

@@ -140,8 +140,10 @@ export class TaskRestore {
     // A processor that restores the store writes with the store's serdes.
     if (changelog.store.reprocess !== undefined) await this.waitOutOutage(() => changelog.prepare())
     const timeMs = app.world.clock.nowMs()
-    const { startOffset, endOffset } = await this.#range(changelog, place)
+    const { startOffset, endOffset, isEmptied } = await this.#range(changelog, place)
     await this.#checkAge(changelog, role, endOffset, timeMs)
+    // No record will move the offset, and without one the assignor takes the whole log for lag.
+    if (isEmptied) changelog.offset ??= endOffset
     let event: RestoreEvent = {
       ...place,
       type: 'start',
@@ -240,7 +242,7 @@ export class TaskRestore {
   async #range(
     changelog: Changelog,
     place: TopicPartition,
-  ): Promise<{ startOffset: number; endOffset: number }> {
+  ): Promise<{ startOffset: number; endOffset: number; isEmptied: boolean }> {
     const { clients } = this.#thread
     const { store, offset } = changelog
     const key = partitionName(place)
@@ -263,7 +265,8 @@ export class TaskRestore {
       this.#signal,
     )
     if (offset !== undefined && offset > endOffset) throw new OffsetOutOfRangeError(place, offset)
-    return { startOffset, endOffset: Math.max(startOffset, endOffset) }
+    const isEmptied = endOffset > 0 && startOffset === endOffset
+    return { startOffset, endOffset: Math.max(startOffset, endOffset), isEmptied }
   }
 
   #apply(

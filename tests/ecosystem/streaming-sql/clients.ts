@@ -4,6 +4,7 @@ import { npmRequire, programsDir, pythonWith } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { SamsaProcess } from '../../harness/samsa-process.ts'
+import { condaPackage } from '../../harness/servers/server.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
 
 type Client = (url: string, log: Transcript) => Promise<void>
@@ -91,18 +92,27 @@ const cubeDriver: Client = async (url, log) => {
 }
 
 /** The program asserts what it expects. */
-function pythonClient(name: string, version: string, program: string): Client {
+function pythonClient(
+  name: string,
+  version: string,
+  program: string,
+  interpreter?: () => Promise<string>,
+): Client {
   return async (url) => {
-    const python = await pythonWith(name, [`${name}==${version}`])
+    const python = await pythonWith(name, [`${name}==${version}`], await interpreter?.())
     await mustRun(python, [join(programsDir, 'python', program), url], { timeoutMs: 300_000 })
   }
 }
+
+/** ksqldb-client accepts no newer one. */
+const python312 = async (): Promise<string> =>
+  join(await condaPackage('python', '3.12'), 'bin/python3')
 
 const CLIENTS = [
   npmClient,
   cubeDriver,
   pythonClient('ksqldb', '1.0.1', 'sql_streams.py'),
-  pythonClient('ksqldb-client', '0.28.2a2', 'sql_models.py'),
+  pythonClient('ksqldb-client', '0.28.2a2', 'sql_models.py', python312),
 ]
 
 export const sqlClients: Suite = {

@@ -5,7 +5,7 @@ import { CHEAP_JVM, freePort } from '../nodes.ts'
 import { condaPackage, Server } from './server.ts'
 
 const NOT_ROOT = process.getuid?.() === 0 && { uid: 65_534, gid: 65_534 }
-const ELASTICSEARCH = '8.17.4'
+const ELASTICSEARCH = '8.19.7'
 
 export abstract class SearchServer extends Server {
   readonly url = `http://127.0.0.1:${this.port}`
@@ -41,7 +41,7 @@ export abstract class SearchServer extends Server {
 
 export class OpenSearchServer extends SearchServer {
   protected async command() {
-    const prefix = await condaPackage('opensearch', '2.19.1')
+    const prefix = await condaPackage('opensearch', '3.5.0')
     const [home, config] = [`${prefix}/libexec/opensearch`, `${this.dir}/config`]
     cpSync(`${home}/config`, config, { recursive: true })
     for (const folder of ['plugins', 'extensions'])
@@ -59,6 +59,7 @@ export class OpenSearchServer extends SearchServer {
         ...CHEAP_JVM,
         '-Xmx512m',
         '-Dlog4j2.disable.jmx=true',
+        `-javaagent:${home}/agent/opensearch-agent.jar`,
         ...paths,
         '-cp',
         `${home}/lib/*`,
@@ -101,16 +102,19 @@ export class ElasticsearchServer extends SearchServer {
       `${home}/config/elasticsearch.yml`,
       JSON.stringify({ ...(await this.settings()), 'xpack.security.enabled': false }),
     )
+    // It refuses a temporary folder that contains its home.
+    const temporary = `${this.dir}/tmp`
+    mkdirSync(temporary, { recursive: true })
     writeFileSync(
       `${home}/config/jvm.options`,
-      [...CHEAP_JVM, '-Xms512m', '-Xmx512m', `-Djava.io.tmpdir=${this.dir}`].join('\n'),
+      [...CHEAP_JVM, '-Xms512m', '-Xmx512m', `-Djava.io.tmpdir=${temporary}`].join('\n'),
     )
     const { stderr } = await run('java', ['-XshowSettings:properties', '-version'])
     return {
       ...NOT_ROOT,
       program: 'bash',
       args: [`${home}/bin/elasticsearch`, '--pidfile', `${this.dir}/pid`],
-      env: { ES_JAVA_HOME: /java\.home = (.*)/.exec(stderr)?.[1], ES_TMPDIR: this.dir },
+      env: { ES_JAVA_HOME: /java\.home = (.*)/.exec(stderr)?.[1], ES_TMPDIR: temporary },
     }
   }
 }

@@ -1,7 +1,7 @@
 // Builds the Dockerfile with buildah, and without a container registry.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheDir, debianProgram, repositoryDir } from '../../harness/artifacts.ts'
+import { cacheDir, debianProgram, lockCached, repositoryDir } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 
 export const VERSION: string = JSON.parse(
@@ -28,6 +28,7 @@ const BUILD_BASE = `
 /** `destination` has a transport of buildah, such as `oci:FOLDER:TAG`. Needs root. */
 export async function buildImage(destination: string): Promise<void> {
   for (const name of ['buildah', 'mmdebstrap']) await debianProgram(name, name)
+  using _lock = await lockCached(FOLDER)
   mkdirSync(FOLDER, { recursive: true })
   if (!existsSync(join(FOLDER, 'debian.tar')))
     await shell(

@@ -19,7 +19,6 @@ import { strimziFiles } from './strimzi-files.ts'
 import { convertedCluster, installOperator, strimzisSamples } from './strimzi-scenes.ts'
 import { installOpenTofu, terraformModule } from './terraform-scene.ts'
 
-const IMAGE = join(cacheDir, 'image')
 const REPOSITORY = 'localhost/samsa'
 const SHORT = [install, entities, canaryUser, connectors, upgrade]
 const ALL = [...SHORT, mistakes, ownCluster, scaling, maintenance]
@@ -42,23 +41,27 @@ function chosenScenes(nightly: boolean): typeof ALL {
 
 type Scene = (log: Transcript) => Promise<void>
 
-/** The parts of a suite that runs scenes in a new Kubernetes, which has the image. */
+/** A suite that runs scenes in a new Kubernetes, which has the image. */
 function inKubernetes(
+  name: string,
   scenes: (nightly: boolean) => readonly Scene[],
   download: () => Promise<unknown>,
-): Omit<Suite, 'name' | 'title'> {
+): Omit<Suite, 'title'> {
+  // Another suite may build its image while this one loads it.
+  const image = join(cacheDir, `image-of-${name}`)
   return {
+    name,
     ownNode: true,
     async isolateAfter() {
       await installKubernetes()
       await download()
-      rmSync(IMAGE, { recursive: true, force: true })
-      await buildImage(`oci:${IMAGE}:${VERSION}`)
+      rmSync(image, { recursive: true, force: true })
+      await buildImage(`oci:${image}:${VERSION}`)
     },
     async run({ log, nightly }) {
       await startKubernetes()
       try {
-        await loadImage(IMAGE, REPOSITORY)
+        await loadImage(image, REPOSITORY)
         await shell(`ctr -n k8s.io images tag ${REPOSITORY}:${VERSION} ${REPOSITORY}:next`)
         symlinkSync(join(repositoryDir, 'deploy'), join(WORK, 'deploy'))
         Object.assign(process.env, {
@@ -89,19 +92,20 @@ function inKubernetes(
 }
 
 export const kubernetes: Suite = {
-  name: 'kubernetes',
   title: 'docs/operate/kubernetes.md: the chart and the operator in Kubernetes',
-  ...inKubernetes(chosenScenes, kafkaJars),
+  ...inKubernetes('kubernetes', chosenScenes, kafkaJars),
 }
 
 export const strimzi: Suite = {
-  name: 'strimzi',
   title: "docs/operate/strimzi.md: converted files of Strimzi in Samsa's operator",
-  ...inKubernetes(() => [installOperator, convertedCluster, strimzisSamples], strimziFiles),
+  ...inKubernetes(
+    'strimzi',
+    () => [installOperator, convertedCluster, strimzisSamples],
+    strimziFiles,
+  ),
 }
 
 export const terraform: Suite = {
-  name: 'terraform',
   title: 'docs/operate/terraform.md: the module with OpenTofu in Kubernetes',
-  ...inKubernetes(() => [terraformModule], installOpenTofu),
+  ...inKubernetes('terraform', () => [terraformModule], installOpenTofu),
 }

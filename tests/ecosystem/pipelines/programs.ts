@@ -11,6 +11,7 @@ import {
 } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import { CHEAP_JVM } from '../../harness/nodes.ts'
+import { python312 } from '../../harness/servers/server.ts'
 
 export interface Program {
   readonly name: string
@@ -38,10 +39,9 @@ const AIOKAFKA = 'aiokafka[snappy,lz4,zstd]==0.15.0'
 const KAFKA_TS = 'kafka-ts@1.5.0'
 
 const script = (file: string): string => join(programsDir, 'pipelines', file)
-const python = (venv: string, packages: readonly string[], file: string) => async () => [
-  await pythonWith(venv, packages),
-  script(file),
-]
+const python =
+  (venv: string, packages: readonly string[], file: string, interpreter?: () => Promise<string>) =>
+  async () => [await pythonWith(venv, packages, await interpreter?.()), script(file)]
 const java = (main: string) => async () => [
   'java',
   ...CHEAP_JVM,
@@ -92,7 +92,12 @@ export const programs: readonly Program[] = [
     counts: true,
     // The transactions of librdkafka 2.12.2 hang in `pipelines-cluster` on both brokers (its issue
     // 5511).
-    command: python('quix', ['quixstreams==3.28.2', 'confluent-kafka==2.9.0'], 'quix_counter.py'),
+    command: python(
+      'quix',
+      ['quixstreams==3.28.2', 'confluent-kafka==2.9.0'],
+      'quix_counter.py',
+      python312,
+    ),
   },
   {
     name: 'kafka-ts-classic',

@@ -4,7 +4,7 @@ import { npmRequire, programsDir, pythonWith } from '../../harness/artifacts.ts'
 import { mustRun } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { SamsaProcess } from '../../harness/samsa-process.ts'
-import { condaPackage } from '../../harness/servers/server.ts'
+import { python312 } from '../../harness/servers/server.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
 
 type Client = (url: string, log: Transcript) => Promise<void>
@@ -103,10 +103,6 @@ function pythonClient(
     await mustRun(python, [join(programsDir, 'python', program), url], { timeoutMs: 300_000 })
   }
 }
-
-/** ksqldb-client accepts no newer one. */
-const python312 = async (): Promise<string> =>
-  join(await condaPackage('python', '3.12'), 'bin/python3')
 
 const CLIENTS = [
   npmClient,

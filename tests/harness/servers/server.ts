@@ -12,6 +12,11 @@ export async function java17(): Promise<string> {
   return join(await condaPackage('openjdk', '17'), 'lib/jvm/bin/java')
 }
 
+/** For packages without a build for a newer one: ksqldb-client and confluent-kafka 2.9. */
+export async function python312(): Promise<string> {
+  return join(await condaPackage('python', '3.12'), 'bin/python3')
+}
+
 /**
  * Installs a package from conda-forge once, and returns its prefix. An installation that was
  * interrupted begins again. Rejects if `micromamba` is missing.

@@ -47,7 +47,7 @@ export const kafkaJsPrograms = comparison({
     '@opentelemetry/instrumentation-kafkajs@0.33.0',
     '@opentelemetry/sdk-trace@3.1.2',
     '@ovotech/avro-kafkajs@0.8.1',
-    'fastify@5.12.10',
+    'fastify@5.12.13',
     'fastify-kafkajs@0.1.0',
     'graphql-kafkajs-subscriptions@4.0.13',
     'kafkajs-async-retry@1.0.0',

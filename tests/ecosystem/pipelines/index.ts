@@ -8,13 +8,16 @@ import { Pipeline } from './pipeline.ts'
 import { programs } from './programs.ts'
 import type { Program } from './programs.ts'
 
-/** The brokers notice the end of an instance or of another broker within seconds. */
+/**
+ * The brokers notice the end of an instance or of another broker within seconds. The check for
+ * expired transactions keeps its 10 s. A restarted node of Apache Kafka 4.4.0 that aborts one before
+ * its old session has ended writes no marker, and the transaction hangs (KAFKA-20734).
+ */
 const settings = {
   'group.consumer.min.heartbeat.interval.ms': '500',
   'group.consumer.heartbeat.interval.ms': '500',
   'group.consumer.min.session.timeout.ms': '6000',
   'group.consumer.session.timeout.ms': '6000',
-  'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
   'transaction.state.log.num.partitions': '3',
 }
 

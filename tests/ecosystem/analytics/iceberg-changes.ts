@@ -36,7 +36,7 @@ const COMMON = {
 const ENVELOPES = {
   'iceberg.tables': TABLE,
   'iceberg.tables.upsert-mode-enabled': 'true',
-  'iceberg.tables.default-partition-by': 'bucket(version, 2)',
+  'iceberg.tables.default-partition-by': 'version',
 }
 /** As the users of Tabular's sink write it. */
 const TABULAR = {
@@ -65,8 +65,11 @@ export const icebergChanges = connectorSuite(
     await followMigrations(pipeline, database, lakes)
     const accounts = await Accounts.create(database, 5000)
     await kafka.createTopic(TOPIC, { partitions: 3 })
-    await worker.put('folder', { ...sinkConfig(lakes.folder, TOPIC), ...COMMON, ...ENVELOPES })
-    await worker.put('rest', { ...sinkConfig(lakes.rest, TOPIC), ...COMMON, ...TABULAR })
+    const putSinks = async (settings: Record<string, string>): Promise<void> => {
+      await worker.put('folder', { ...sinkConfig(lakes.folder, TOPIC), ...settings, ...ENVELOPES })
+      await worker.put('rest', { ...sinkConfig(lakes.rest, TOPIC), ...settings, ...TABULAR })
+    }
+    await putSinks(COMMON)
     await worker.put('bank', {
       ...captureConfig(database, kafka.bootstrapServers, 'bank'),
       ...CONVERTERS,
@@ -93,7 +96,9 @@ export const icebergChanges = connectorSuite(
       await victim.start()
     }
     await settle()
-    // A few deletes leave delete files, which no merge removes.
+    // The readers must meet delete files, which a last merge could remove.
+    await putSinks({ ...COMMON, 'iceberg.tables.merge-files-enabled': 'false' })
+    await settle()
     await database.query('DELETE FROM accounts WHERE id % 50 = 7')
     await settle()
     await worker.kill('SIGTERM')

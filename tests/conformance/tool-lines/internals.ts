@@ -21,12 +21,12 @@ const steady = (text: string): string =>
     .replaceAll(/\b\d{13}\b/g, 'T')
     .replaceAll(/\d+ records sent.*$/gm, 'records sent')
     .replaceAll(/("(?:subscription|assignment)":)"[^"]*"/g, '$1"BYTES"')
-/** Groups of console consumers have random names. */
+/** Groups of console consumers have random names. Only our tool ends each record with a line break. */
 const inOrder = (text: string): string =>
   steady(text)
     .replaceAll('}{"key"', '}\n{"key"')
     .split('\n')
-    .filter((line) => !line.includes('console-consumer-'))
+    .filter((line) => line !== '' && !line.includes('console-consumer-'))
     .sort()
     .join('\n')
 

@@ -269,3 +269,18 @@ workload('a token that is no longer accepted is replaced', async ({ kafka, world
   await sleep(world.clock, 12_000)
   await assert.rejects(admin.listTopics(), REJECTED, 'its replacement is rejected too')
 })
+
+workload('no simulated time passes while a password is salted', async ({ kafka, world }) => {
+  const admin = kafka({ sasl: ALICE }).admin()
+  await admin.listTopics()
+  const startMs = world.clock.nowMs()
+  const bob = {
+    user: 'bob',
+    mechanism: 'SCRAM-SHA-512',
+    password: 'p',
+    iterations: 16_384,
+  } as const
+  const users = Array.from({ length: 10 }, (_, index) => ({ ...bob, user: `bob${index}` }))
+  ;(await admin.alterUserScramCredentials(users)).all()
+  assert.ok(world.clock.nowMs() - startMs < 100, `${world.clock.nowMs() - startMs} ms`)
+})

@@ -1,4 +1,5 @@
-import { pbkdf2 } from 'node:crypto'
+import { pbkdf2, pbkdf2Sync } from 'node:crypto'
+import type { World } from '@samsa/ports'
 import * as protocol from '@samsa/protocol'
 import { KafkaClientError } from '../kafka-client-error.ts'
 import type { AdminContext, AdminOptions } from './admin-context.ts'
@@ -82,21 +83,20 @@ export async function alterUserScramCredentials(
       ? [{ name: alteration.user, mechanism: scramMechanisms.code(alteration.mechanism) }]
       : [],
   )
+  const { world } = context.cluster
   const upsertions = await Promise.all(
     alterations.flatMap((alteration) => {
       if ('delete' in alteration) return []
       const iterations = alteration.iterations ?? 4096
-      const salt = alteration.salt ?? context.cluster.world.random.bytes(SALT_BYTES)
+      const salt = alteration.salt ?? world.random.bytes(SALT_BYTES)
       return [
-        saltedPassword(alteration.password, salt, iterations, alteration.mechanism).then(
-          (salted) => ({
-            name: alteration.user,
-            mechanism: scramMechanisms.code(alteration.mechanism),
-            iterations,
-            salt,
-            saltedPassword: salted,
-          }),
-        ),
+        saltedPassword(world, alteration, salt, iterations).then((salted) => ({
+          name: alteration.user,
+          mechanism: scramMechanisms.code(alteration.mechanism),
+          iterations,
+          salt,
+          saltedPassword: salted,
+        })),
       ]
     }),
   )
@@ -113,12 +113,15 @@ export async function alterUserScramCredentials(
 
 /** RFC 5802's Hi(): PBKDF2 with the mechanism's digest. */
 async function saltedPassword(
-  password: string | Uint8Array,
+  world: World,
+  { password, mechanism }: Extract<ScramAlteration, { password: unknown }>,
   salt: Uint8Array,
   iterations: number,
-  mechanism: ScramMechanism,
 ): Promise<Buffer> {
   const { name, bytes } = DIGESTS[mechanism]
+  // A simulation has no threads, and its clock would not wait for a real one.
+  if (world.compute.openPool === undefined)
+    return pbkdf2Sync(password, salt, iterations, bytes, name)
   return await new Promise((resolve, reject) => {
     pbkdf2(password, salt, iterations, bytes, name, (error, key) =>
       error === null ? resolve(key) : reject(error),

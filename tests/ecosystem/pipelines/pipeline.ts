@@ -206,7 +206,7 @@ export class Pipeline implements AsyncDisposable {
     return [...this.#first.failures, ...this.#second.failures]
   }
 
-  /** A transaction hangs if a partition has it open, and its coordinator has not. */
+  /** One that its coordinator has completed hangs, unless it has begun between the two requests. */
   async #openTransactions(): Promise<string> {
     const names = (await this.#admin.listTopics({ includeInternal: true })).map(({ name }) => name)
     const partitions = [...(await this.#admin.describeTopics(names)).all()].flatMap(

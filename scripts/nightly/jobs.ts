@@ -26,7 +26,7 @@ const APACHE_TESTS = 'apache-tests'
 /** Each run of these suites has new seeds. */
 const RUNS: Readonly<Record<string, number>> = { chaos: 8, 'random-jobs': 5 }
 /** Other clients' own tests. These suites run a test on Apache Kafka only if it fails on Samsa. */
-const CLIENT_TESTS = /^(librdkafka|sarama|franz-go|kafka-go)-tests/
+const OTHERS_TESTS = /^(librdkafka|sarama|franz-go|kafka-go)-tests/
 const suiteNames = suites
   .map(({ name }) => name)
   .filter((name) => name !== SOAK && name !== APACHE_TESTS)
@@ -102,7 +102,7 @@ export const jobs: readonly Job[] = [
     }),
   ),
   ...shards('suites', 16, suiteNames, (name) => ({
-    ...suite(`suite:${name}`, `--nightly${CLIENT_TESTS.test(name) ? ' --target samsa' : ''}`, name),
+    ...suite(`suite:${name}`, `--nightly${OTHERS_TESTS.test(name) ? ' --target samsa' : ''}`, name),
     runs: RUNS[name] ?? 1,
   })),
   ...shards(

@@ -8,11 +8,7 @@ import { Pipeline } from './pipeline.ts'
 import { programs } from './programs.ts'
 import type { Program } from './programs.ts'
 
-/**
- * The brokers notice the end of an instance or of another broker within seconds. The check for
- * expired transactions keeps its 10 s. A restarted node of Apache Kafka 4.4.0 that aborts one before
- * its old session has ended writes no marker, and the transaction hangs (KAFKA-20734).
- */
+/** The brokers notice the end of an instance or of another broker within seconds. */
 const settings = {
   'group.consumer.min.heartbeat.interval.ms': '500',
   'group.consumer.heartbeat.interval.ms': '500',
@@ -20,6 +16,11 @@ const settings = {
   'group.consumer.session.timeout.ms': '6000',
   'transaction.state.log.num.partitions': '3',
 }
+/**
+ * Apache Kafka 4.4.0 keeps its 10 s. If a restarted node aborts a transaction before its old session
+ * has ended, it writes no marker, and the transaction hangs (KAFKA-20734).
+ */
+const EXPIRY_CHECK_MS = { samsa: '1000', kafka: '10000' }
 
 async function runPipelines(
   context: SuiteContext,
@@ -31,7 +32,12 @@ async function runPipelines(
   await using stack = new AsyncDisposableStack()
   const cluster = stack.use(
     await Cluster.start(nodes, {
-      settings: { ...settings, 'default.replication.factor': `${nodes.length}` },
+      settings: {
+        ...settings,
+        'default.replication.factor': `${nodes.length}`,
+        'transaction.abort.timed.out.transaction.cleanup.interval.ms':
+          EXPIRY_CHECK_MS[context.target],
+      },
     }),
   )
   const running = new Set(

@@ -206,31 +206,12 @@ export class Pipeline implements AsyncDisposable {
     return [...this.#first.failures, ...this.#second.failures]
   }
 
-  /** One that its coordinator has completed hangs, unless it has begun between the two requests. */
-  async #openTransactions(): Promise<string> {
-    const names = (await this.#admin.listTopics({ includeInternal: true })).map(({ name }) => name)
-    const partitions = [...(await this.#admin.describeTopics(names)).all()].flatMap(
-      ([topic, description]) =>
-        description.partitions.map((_, partition) => ({ topic, partition })),
-    )
-    const transactions = await this.#admin.listTransactions()
-    const lines: string[] = []
-    for (const [partition, producers] of (await this.#admin.describeProducers(partitions)).all())
-      for (const { producerId, currentTransactionStartOffset: offset } of producers) {
-        if (offset === undefined) continue
-        const state = transactions.find((other) => other.producerId === producerId)?.state
-        lines.push(`${partition} has an open transaction from ${offset}; its coordinator: ${state}`)
-      }
-    return lines.join('\n')
-  }
-
   async #until(goal: string, obstacle: Parameters<typeof eventually>[1]): Promise<void> {
     try {
       await eventually(`${this.#program.name} ${goal}`, obstacle)
     } catch (error) {
       const outputs = [this.#first.output, this.#second.output, ...this.#failures().slice(-1)]
-      const open = await this.#openTransactions().catch(String)
-      throw new Error([String(error), open, ...outputs].join('\n---\n'), { cause: error })
+      throw new Error([String(error), ...outputs].join('\n---\n'), { cause: error })
     }
   }
 }

@@ -61,7 +61,11 @@ export class Pipeline implements AsyncDisposable {
    * Ends an instance, waits until the other has its partitions, and starts it without its state.
    */
   async replaceInstance(): Promise<void> {
-    await this.#second.stop(this.#program.delivery === 'clean stop' ? 'SIGTERM' : 'SIGKILL')
+    if (this.#program.delivery === 'clean stop') {
+      await this.#drain()
+      await this.#second.stop('SIGTERM')
+      this.#write()
+    } else await this.#second.stop('SIGKILL')
     await this.continues('the end of an instance')
     await this.#join()
     this.#log.equal(`${this.#program.name}: failures while all brokers run`, this.#failures(), [])
@@ -76,10 +80,7 @@ export class Pipeline implements AsyncDisposable {
   /** Ends the input, and checks the output, the offsets and the topics. */
   async verify(): Promise<void> {
     const { name, delivery, counts } = this.#program
-    clearInterval(this.#writer)
-    await this.#until('has processed all input', () =>
-      this.#missing(this.#written - KEYS, this.#written),
-    )
+    await this.#drain()
     await this.#until('has committed all input', async () => {
       const offsets = (await this.#admin.listConsumerGroupOffsets({ [name]: null })).one(name).all()
       const sum = PARTITIONS.reduce(
@@ -125,6 +126,14 @@ export class Pipeline implements AsyncDisposable {
         })
         .catch((error: unknown) => this.#log.check(`write ${number}`, false, String(error)))
     }, WRITE_INTERVAL_MS)
+  }
+
+  /** Stops the input, and waits for its results. */
+  #drain(): Promise<void> {
+    clearInterval(this.#writer)
+    return this.#until('has processed all input', () =>
+      this.#missing(this.#written - KEYS, this.#written),
+    )
   }
 
   async #read(): Promise<void> {

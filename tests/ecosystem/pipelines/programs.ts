@@ -17,8 +17,8 @@ export interface Program {
   readonly name: string
   readonly title: string
   /**
-   * What holds on Apache Kafka. With `clean stop` it can lose records when it is killed, so it gets
-   * SIGTERM.
+   * What holds on Apache Kafka. With `clean stop` it can lose the records that it reads while it
+   * ends, so its input pauses and it gets SIGTERM.
    */
   readonly delivery: 'exactly once' | 'at least once' | 'clean stop' | 'lossy rebalances'
   /**

@@ -20,6 +20,7 @@ export class Link {
   #isHeld = false
   #losesResponses = false
   #isBlackHole = false
+  #firstDelayMs = 0
 
   private constructor(host: string, port: number) {
     this.#host = host
@@ -84,6 +85,11 @@ export class Link {
     this.#losesResponses = true
   }
 
+  /** Holds back the response to the first bytes of each new connection. */
+  delayFirstResponses(delayMs: number): void {
+    this.#firstDelayMs = delayMs
+  }
+
   mend(): void {
     this.#isCut = false
     this.#isHeld = false
@@ -121,6 +127,11 @@ export class Link {
     near.on('data', (chunk) => {
       if (!pair.isLost) far.write(chunk)
     })
+    if (this.#firstDelayMs > 0)
+      near.once('data', () => {
+        far.pause()
+        setTimeout(() => far.resume(), this.#firstDelayMs)
+      })
     far.on('data', (chunk) => {
       if (!this.#losesResponses && !pair.isLost) near.write(chunk)
     })

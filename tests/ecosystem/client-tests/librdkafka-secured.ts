@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { createCa, issueCertificate } from '@samsa/node-runtime/certificates'
 import { mustRun } from '../../harness/children.ts'
 import { Cluster } from '../../harness/cluster.ts'
+import { Link } from '../../harness/link.ts'
 import type { Target } from '../../harness/nodes.ts'
 import { kafkaVersion } from '../../harness/release.ts'
 import type { Suite } from '../../harness/suite.ts'
@@ -67,14 +68,7 @@ async function writeCertificates(dir: string): Promise<NodeJS.ProcessEnv> {
 
 async function runTests(target: Target, only: readonly string[] = TESTS): Promise<TestResult[]> {
   const members = [{ target }, { target, roles: 'broker' }, { target, roles: 'broker' }] as const
-  // 0097 fails if a node takes the client's core and responds within its first SSL_connect. Batch
-  // processes wait for their turn.
-  const prefix = ['chrt', '--batch', '0']
-  await using cluster = await Cluster.prepare(members, {
-    settings,
-    formatFlags: SCRAM_USERS,
-    prefix,
-  })
+  await using cluster = await Cluster.prepare(members, { settings, formatFlags: SCRAM_USERS })
   const { dir } = cluster.node(1)
   const certificates = await writeCertificates(dir)
   const addresses: [string, string][] = []
@@ -88,7 +82,12 @@ async function runTests(target: Target, only: readonly string[] = TESTS): Promis
       await node.addListener('LOGIN', 'SASL_PLAINTEXT'),
     ])
   }
-  const tls = `bootstrap.servers=${addresses[0]?.[0]}
+  // librdkafka reports a handshake that fails within its first SSL_connect as an error of the
+  // transport, which 0097 rejects. On a busy machine a node can respond before that call returns.
+  using link = await Link.open()
+  link.leadTo(Number(addresses[0]?.[0].split(':')[1]))
+  link.delayFirstResponses(250)
+  const tls = `bootstrap.servers=localhost:${link.port}
     security.protocol=ssl
     ssl.ca.location=${dir}/ca.pem
     ssl.certificate.location=${dir}/pub.pem

@@ -1,4 +1,5 @@
 // npm run mutate -- PACKAGE-OR-SOURCE… [--sample N] [--seed N] [--jobs N] [--limit SHARE] [--pin]
+//                   [--part N/PARTS]
 // npm run mutate -- --rules [PACKAGE-OR-SOURCE…]
 // npm run mutate -- --smoke [--strict] [--sample N]
 //
@@ -8,6 +9,7 @@
 //
 //   --sample  takes so many faults of each package, or of smoke.json; a seed takes the same ones
 //             after other changes
+//   --part    takes one part of them; with the same seed, all parts together have each fault once
 //   --limit   fails if a larger share survives of the faults that do not crash
 //   --pin     adds caught faults to mutate/smoke.json, and removes those whose code has changed
 //   --rules   plants the faults that break the invariants of the READMEs; all must be caught
@@ -22,6 +24,7 @@ import { examine, reexamine } from './mutate/examine.ts'
 import type { Examination } from './mutate/examine.ts'
 import { keyOf, generateMutants } from './mutate/mutants.ts'
 import type { Mutant } from './mutate/mutants.ts'
+import { parsePart } from './mutate/part.ts'
 import { ruleFaults, rulesOf } from './mutate/rule-faults.ts'
 import { findPinned, readPins, updatePins, writePins } from './mutate/smoke.ts'
 import type { Trial } from './mutate/trial.ts'
@@ -34,6 +37,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     sample: { type: 'string', default: 'Infinity' },
+    part: { type: 'string', default: '1/1' },
     seed: { type: 'string', default: '1' },
     jobs: { type: 'string', default: '2' },
     limit: { type: 'string' },
@@ -45,6 +49,7 @@ const { values, positionals } = parseArgs({
 })
 const limit = numberOption('limit', values.limit ?? (values.rules || values.smoke ? '0' : '1'), 0)
 const sample = numberOption('sample', values.sample, 1)
+const isInPart = parsePart(values.part)
 const jobs = numberOption('jobs', values.jobs, 1)
 
 /** By key, why a fault changes nothing that can be observed. These are not planted. */
@@ -132,6 +137,7 @@ function sampled(all: readonly Mutant[]): readonly Mutant[] {
     .map((fault) => ({ fault, rank: hash('sha1', `${values.seed} ${keyOf(fault, sources)}`) }))
     .sort((a, b) => (a.rank < b.rank ? -1 : 1))
     .slice(0, sample)
+    .filter((_ranked, index) => isInPart(index))
     .map(({ fault }) => fault)
 }
 

@@ -3,8 +3,8 @@ import { basename, dirname } from 'node:path'
 import { testGroups } from '../../tests/conformance/apache-tests/classes.ts'
 import { EXCUSED_AT_NIGHT, whyNotOnThree } from '../../tests/exclusions.ts'
 import { suites } from '../../tests/suites.ts'
-import { cores, sampledPackages } from '../mutate/packages.ts'
-import { packageFolders } from '../workspace.ts'
+import { CORES, sampledPackages } from '../mutate/packages.ts'
+import { packageFolder, packageFolders } from '../workspace.ts'
 
 export interface Job {
   readonly name: string
@@ -53,7 +53,7 @@ export const jobs: readonly Job[] = [
     ...job(`invariants:${basename(group)}`, `scripts/mutate.ts --rules ${group}`),
     shard: 'invariants',
   })),
-  ...cores.map((core) => job(`mutants-${basename(core)}`, `scripts/mutate.ts ${core} --limit 0.1`)),
+  ...Object.entries(CORES).flatMap(([core, parts]) => allMutants(core, parts)),
   // The limit holds for the sum of a job's packages, since 20 faults are few.
   ...Array.from(
     Map.groupBy(sampledPackages, (_folder, index) => index % 4),
@@ -123,6 +123,14 @@ function job(name: string, args: string, ...variables: string[]): Job {
     variables: Object.fromEntries(entries),
     runs: 1,
   }
+}
+
+/** In parts, so that a stop loses little. The limit holds for each part. */
+function allMutants(core: string, parts: number): Job[] {
+  return Array.from({ length: parts }, (_part, index) => {
+    const args = `scripts/mutate.ts ${packageFolder(core)} --part ${index + 1}/${parts} --limit 0.1`
+    return { ...job(`mutants-${core}:${index + 1}`, args), shard: `mutants-${core}` }
+  })
 }
 
 /** Parts of 15 minutes, so that a stop loses little. Each has its own range of seeds. */

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict'
 import {
   decodeMessage,
   encodeMessage,
@@ -6,14 +7,17 @@ import {
 } from '@samsa/protocol'
 import type { Input, Message, MessageSchema } from '@samsa/protocol'
 import { present } from '@samsa/stdx'
+import { defaultGroupSettings } from '../src/group-settings.ts'
+import type { StreamsGroupConfig } from '../src/group-settings.ts'
 import type { StreamsHeartbeatResult } from '../src/index.ts'
+import { StreamsGroup } from '../src/streams/streams-group.ts'
 import { NO_TASKS, taskLists, toTasks } from '../src/streams/tasks.ts'
-import type { ScriptedHost } from './scripted-host.ts'
+import { ScriptedHost } from './scripted-host.ts'
 
-type Fields = Input<typeof StreamsGroupHeartbeatRequest>
+export type Fields = Input<typeof StreamsGroupHeartbeatRequest>
 
 /** Reads `in`, and counts after a repartition. */
-const COUNTING = {
+export const COUNTING = {
   subtopologies: [
     { subtopologyId: '0', sourceTopics: ['in'], repartitionSinkTopics: ['by-key'] },
     {
@@ -77,9 +81,38 @@ export class StreamsClient {
   }
 }
 
-function complete<Schema extends MessageSchema>(
+/** A coordinator without delays, with the topics of `COUNTING`. */
+export function hostWith(config: Partial<StreamsGroupConfig> = {}, partitions = 2): ScriptedHost {
+  const { streams } = defaultGroupSettings
+  const own = {
+    ...streams.configOf(''),
+    initialRebalanceDelayMs: 0,
+    assignmentIntervalMs: 0,
+    ...config,
+  }
+  const host = new ScriptedHost({
+    ...defaultGroupSettings,
+    streams: { ...streams, maxSize: 6, keepsDescriptions: true, configOf: () => own },
+  })
+  for (const topic of ['in', 'by-key', 'changelog']) host.setTopic(topic, partitions)
+  return host
+}
+
+export function buildGroup({ shard }: Pick<ScriptedHost, 'shard'>): StreamsGroup {
+  const group = shard.group('app')
+  assert.ok(group instanceof StreamsGroup)
+  return group
+}
+
+export function settle(...clients: StreamsClient[]): void {
+  for (let round = 0; round < 6; round++) for (const client of clients) client.beat()
+}
+
+/** Adds the defaults of the fields that are left out. */
+export function complete<Schema extends MessageSchema>(
   schema: Schema,
   body: Input<Schema>,
+  version = 1,
 ): Message<Schema> {
-  return decodeMessage(schema, 1, Buffer.concat(encodeMessage(schema, 1, body)), 0)
+  return decodeMessage(schema, version, Buffer.concat(encodeMessage(schema, version, body)), 0)
 }

@@ -2,65 +2,10 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as fc from 'fast-check'
 import { errorCodes as code } from '@samsa/protocol'
-import { ScriptedHost } from '../../test/scripted-host.ts'
+import { ShareHost } from '../../test/share-host.ts'
 import { assignShares } from '../assignors/simple.ts'
 import type { Partitions } from '../consumer/partitions.ts'
-import { defaultGroupSettings } from '../group-settings.ts'
-import type { ShareHeartbeat } from './heartbeat.ts'
-
-class ShareHost extends ScriptedHost {
-  constructor() {
-    super({ ...defaultGroupSettings, share: { ...defaultGroupSettings.share, maxSize: 3 } })
-    this.setTopic('jobs', 2)
-  }
-
-  /** The error code, or the member epoch and the partitions. */
-  beat(
-    memberId: string,
-    memberEpoch: number,
-    subscribedTopicNames: string[] | null = ['jobs'],
-  ): unknown {
-    let result: unknown
-    const to: ShareHeartbeat['to'] = (body) => {
-      result = body.errorCode ?? [
-        body.memberEpoch,
-        body.assignment?.topicPartitions?.flatMap(({ partitions }) => partitions),
-      ]
-    }
-    this.advance(1000)
-    const request = { groupId: 'g', memberId, memberEpoch, rackId: null, subscribedTopicNames }
-    this.perform(
-      this.shard.heartbeatOfShareMember(this.nowMs, {
-        request,
-        clientId: 'c',
-        clientHost: '/h',
-        to,
-      }),
-    )
-    return result
-  }
-
-  /** Responds to the requests to share coordinators, and returns them. */
-  respond(errorCode = 0): string[] {
-    return this.stateRequests.splice(0).map((request) => {
-      const failures =
-        errorCode === 0
-          ? []
-          : request.partitions.map((partition) => ({ ...partition, errorCode, errorMessage: null }))
-      this.perform(request.done(this.nowMs, failures))
-      return `${request.do} ${request.partitions.map(({ partition, startOffset }) => `${partition}@${startOffset}`).join(' ')}`
-    })
-  }
-
-  delete(stateError = 0): number | undefined {
-    let errorCode: number | undefined
-    this.perform(
-      this.shard.deleteGroups(this.nowMs, ['g'], ([result]) => (errorCode = result?.errorCode)),
-    )
-    this.respond(stateError)
-    return errorCode
-  }
-}
+import { shareHeartbeatProblem } from './heartbeat.ts'
 
 test('a share group assigns only initialized partitions, and added partitions start at 0', () => {
   const host = new ShareHost()
@@ -156,4 +101,69 @@ test('the assignor of share groups leaves no member and no partition out, and ke
     }
   })
   await fc.assert(property, { numRuns: 300 })
+})
+
+test('members with different subscriptions get only their own topics', () => {
+  const member = (...topicIds: string[]) => ({ topicIds: new Set(topicIds), target: new Map() })
+  const targets = assignShares(
+    new Map(Object.entries({ a: member('s'), b: member('t') })),
+    new Map(Object.entries({ s: new Set([0, 1]), t: new Set([0]) })),
+  )
+  assert.deepEqual(Object.fromEntries(targets), {
+    a: new Map([['s', new Set([0, 1])]]),
+    b: new Map([['t', new Set([0])]]),
+  })
+})
+
+test('a heartbeat of a share member needs ids and a valid epoch, and the first one needs topics', () => {
+  const request = { groupId: 'g', memberId: 'a', rackId: null, subscribedTopicNames: null }
+  const problem = (memberEpoch: number, fields: object = {}): unknown =>
+    shareHeartbeatProblem({ ...request, memberEpoch, ...fields })?.errorMessage
+  for (const epoch of [-1, 1]) assert.equal(problem(epoch), undefined)
+  assert.equal(problem(0, { subscribedTopicNames: ['jobs'] }), undefined)
+  assert.equal(problem(0), 'SubscribedTopicNames must be set in first request.')
+  assert.equal(problem(-2), 'MemberEpoch is invalid.')
+  assert.equal(problem(1, { rackId: ' ' }), "RackId can't be empty.")
+})
+
+test('a share member gets the error of a failed write, and is removed once the log works', () => {
+  const host = new ShareHost()
+  host.rejection = code.NOT_COORDINATOR
+  assert.equal(host.beat('a', 0), code.NOT_COORDINATOR)
+  assert.deepEqual(host.respond(), [])
+  host.rejection = 0
+  host.beat('a', 0)
+  host.beat('b', 0)
+  assert.deepEqual(host.beat('b', -1), [-1, undefined])
+  assert.equal(host.beat('b', -1), code.UNKNOWN_MEMBER_ID)
+  host.rejection = code.NOT_COORDINATOR
+  assert.equal(host.beat('a', -1), code.NOT_COORDINATOR)
+  host.rejection = 0
+  host.advance(500)
+  assert.equal(host.shard.group('g')?.state, 'Empty')
+})
+
+test('each heartbeat renews the session of a share member, and one without news writes nothing', () => {
+  const host = new ShareHost()
+  host.beat('a', 0)
+  host.respond()
+  host.beat('a', 2)
+  const written = host.log.length
+  host.advance(40_000)
+  assert.deepEqual(host.beat('a', 3), [3, [0, 1]])
+  host.advance(44_999)
+  assert.equal(host.log.length, written)
+  host.advance(1)
+  assert.equal(host.shard.group('g')?.state, 'Empty')
+})
+
+test('an initialization without a response is repeated after its retry interval', () => {
+  const host = new ShareHost()
+  host.beat('a', 0)
+  host.stateRequests.length = 0
+  host.advance(28_000)
+  host.beat('a', 2)
+  assert.deepEqual(host.respond(), [])
+  host.beat('a', 2)
+  assert.deepEqual(host.respond(), ['initialize 0@-1 1@-1'])
 })

@@ -2,39 +2,9 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { errors } from '@samsa/protocol'
 import { present, Prng } from '@samsa/stdx'
-import { ScriptedHost } from '../../test/scripted-host.ts'
-import { StreamsClient } from '../../test/streams-client.ts'
-import { defaultGroupSettings } from '../group-settings.ts'
-import type { StreamsGroupConfig } from '../group-settings.ts'
-import { StreamsGroup } from './streams-group.ts'
+import { buildGroup, hostWith, settle, StreamsClient } from '../../test/streams-client.ts'
 import type { TaskAssignor } from './task-assignor.ts'
 import type { TaskRole, Tasks } from './tasks.ts'
-
-function hostWith(config: Partial<StreamsGroupConfig> = {}, partitions = 2): ScriptedHost {
-  const { streams } = defaultGroupSettings
-  const own = {
-    ...streams.configOf(''),
-    initialRebalanceDelayMs: 0,
-    assignmentIntervalMs: 0,
-    ...config,
-  }
-  const host = new ScriptedHost({
-    ...defaultGroupSettings,
-    streams: { ...streams, keepsDescriptions: true, configOf: () => own },
-  })
-  for (const topic of ['in', 'by-key', 'changelog']) host.setTopic(topic, partitions)
-  return host
-}
-
-function buildGroup({ shard }: Pick<ScriptedHost, 'shard'>): StreamsGroup {
-  const group = shard.group('app')
-  assert.ok(group instanceof StreamsGroup)
-  return group
-}
-
-function settle(...clients: StreamsClient[]): void {
-  for (let round = 0; round < 6; round++) for (const client of clients) client.beat()
-}
 
 function tasksOf(client: StreamsClient, role = 'active'): string[] {
   return [...client.tasks.keys()].filter((id) => client.tasks.get(id) === role).sort()

@@ -3,6 +3,7 @@ import type { Cluster, FetchedRecords, TopicMetadata } from '@samsa/client'
 import { confirmLeaders, isTopicId } from '@samsa/client/toolkit'
 import { Conditions } from '@samsa/ports'
 import type { BoundedRecord } from '@samsa/protocol'
+import { listed } from '@samsa/stdx'
 import { findTopic } from './setup.ts'
 import { inSlices } from './slices.ts'
 
@@ -178,7 +179,7 @@ export class TopicLog {
     const { clock } = this.#cluster.world
     const startMs = clock.monotonicMs()
     const isReached = (): boolean =>
-      ends.entries().every(([partition, end]) => (this.#positions.get(partition) ?? 0) >= end)
+      ends.entries().every(([partition, end]) => this.#position(partition) >= end)
     this.#waiting++
     this.#progress.changed()
     try {
@@ -186,7 +187,7 @@ export class TopicLog {
         this.#checkOpen()
         const leftMs =
           Math.max(startMs, this.#progressAtMs) + this.#options.stalledMs - clock.monotonicMs()
-        if (leftMs <= 0) throw new StalledError(`Cannot read to the end of the topic ${this.topic}`)
+        if (leftMs <= 0) throw this.#stalledError(ends)
         await (this.#isFollowing
           ? this.#progress.until(isReached, Math.ceil(leftMs))
           : this.#advance())
@@ -194,6 +195,22 @@ export class TopicLog {
     } finally {
       this.#waiting--
     }
+  }
+
+  #position(partition: number): number {
+    return this.#positions.get(partition) ?? 0
+  }
+
+  #stalledError(ends: Offsets): StalledError {
+    const behind = [...ends]
+      .filter(([partition, end]) => this.#position(partition) < end)
+      .map(([partition, end]) => `partition ${partition} at ${this.#position(partition)} of ${end}`)
+    const advice = this.#options.awaitsTransactions
+      ? '. If the brokers are up, `samsa transactions describe-producers` shows open transactions'
+      : ''
+    return new StalledError(
+      `Cannot read to the end of the topic ${this.topic} (${listed(behind)})${advice}`,
+    )
   }
 
   /** Sends a fetch to each leader that has none, and waits until one of them is applied. */

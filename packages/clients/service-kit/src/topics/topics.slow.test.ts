@@ -153,7 +153,10 @@ test('an open transaction is awaited on request, and an aborted one is never app
   const options = { readCommitted: true, awaitsTransactions: true }
   const { log, seen } = open(t, 'txn', options)
   const caughtUp = log.catchUp()
-  await assert.rejects(open(t, 'txn', { ...options, stalledMs: 50 }).log.catchUp(), StalledError)
+  await assert.rejects(open(t, 'txn', { ...options, stalledMs: 50 }).log.catchUp(), {
+    constructor: StalledError,
+    message: /topic txn \(partition 0 at [01] of 3\).* shows open transactions/,
+  })
   await producer.abortTransaction()
   await caughtUp
   assert.deepEqual(seen, ['a', 'b'])

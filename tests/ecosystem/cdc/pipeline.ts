@@ -1,5 +1,7 @@
 // PostgreSQL to Kafka to PostgreSQL and to S3, while the worker, the broker and the database are
 // killed in turn.
+import { Kafka } from '@samsa/client'
+import { findOpenTransactions } from '@samsa/operations'
 import { sleep } from '../../harness/children.ts'
 import { Database } from '../../harness/databases.ts'
 import { eventually } from '../../harness/eventually.ts'
@@ -59,6 +61,15 @@ async function replicaIn(s3: S3Server): Promise<Replica> {
   return replica
 }
 
+/** Those of the worker's offsets. One without a transactional id hangs, and stops the capture. */
+async function openTransactions(bootstrapServers: string): Promise<string> {
+  await using admin = new Kafka({ bootstrapServers }).admin()
+  const topic = 'connect-offset'
+  const { partitions } = (await admin.describeTopics([topic])).one(topic)
+  const places = partitions.map(({ partition }) => ({ topic, partition }))
+  return JSON.stringify(await findOpenTransactions(admin, places))
+}
+
 export const pipeline: Suite = {
   name: 'cdc-pipeline',
   title:
@@ -76,7 +87,10 @@ export const pipeline: Suite = {
         goal,
         async () => ((await holds()) ? undefined : worker.output.slice(-4000)),
         nightly ? PATIENCE_MS : undefined,
-      )
+      ).catch(async (error: unknown) => {
+        log.note(`open transactions: ${await openTransactions(node.bootstrap).catch(String)}`)
+        throw error
+      })
 
     await accounts.underLoad(async () => {
       const source = {

@@ -58,3 +58,17 @@ test('leaders do not return before the disk has been fast for a while', async ()
   const ms = fc.integer({ min: 1, max: 50 }).map((steps) => steps * STEP_MS)
   await fc.assert(fc.property(fc.array(fc.tuple(ms, ms)), (calls) => void ailingFromMs(calls)))
 })
+
+test('after one slow call the threads take the calls for 30 s, and longer if it happens again', () => {
+  let nowMs = 10_000_000
+  const latency = new DiskLatency({ clock: { monotonicMs: () => nowMs }, slowMs: () => SLOW_MS })
+  latency.took('flush', SLOW_MS - 1)
+  assert.equal(latency.holdsUp, false)
+  for (const holdMs of [30_000, 60_000]) {
+    latency.took('flush', SLOW_MS)
+    nowMs += holdMs - 1
+    assert.equal(latency.holdsUp, true)
+    nowMs++
+    assert.equal(latency.holdsUp, false)
+  }
+})

@@ -197,3 +197,28 @@ test('a flush in the background covers the writes that were still queued', () =>
     assert.deepEqual(device.volume.contents().get('/d/log'), new Uint8Array(5000).fill(1))
   }
 })
+
+test('a queued directory is made with its parents', () => {
+  const { device, disk, drain } = queuedDisk()
+  disk.makeDirectory('/d/a/b')
+  assert.deepEqual(disk.list('/d/a'), ['b'])
+  drain()
+  assert.equal(device.stat('/d/a/b')?.isDirectory, true)
+})
+
+test('a flush reports its own failure and that of an earlier write, but not a missing file', () => {
+  const { device, disk, drain } = queuedDisk()
+  const codes: unknown[] = []
+  const flush = (method: 'syncFileLater' | 'syncVolumeLater', path: string): void => {
+    disk[method](path, (error) => codes.push(error?.code))
+    drain()
+  }
+  flush('syncFileLater', '/d/missing')
+  disk.writeFile('/d/x', new Uint8Array(1))
+  drain()
+  device.volume.fault = (action) => (action === 'stat' ? undefined : 'EIO')
+  flush('syncFileLater', '/d/x')
+  disk.writeFile('/d/x', new Uint8Array(2))
+  flush('syncVolumeLater', '/d')
+  assert.deepEqual(codes, [undefined, 'EIO', 'EIO'])
+})

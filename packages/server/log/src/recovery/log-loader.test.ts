@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { readFiles, LogWorld, manualCompute, WorstCase } from '../../test/log-world.ts'
+import {
+  buildTestBatch,
+  readFiles,
+  LogWorld,
+  manualCompute,
+  WorstCase,
+} from '../../test/log-world.ts'
 import { offsetName } from '../files/file-name.ts'
 import { runLoading } from './loading.ts'
 import type { Loading } from './loading.ts'
@@ -254,4 +260,23 @@ test('the name of the first segment is synced in the background once it is half 
   world.disk.settle()
   world.crash((volume) => volume.losePower(new WorstCase()))
   assert.deepEqual(listOffsets(world, '.log'), [0])
+})
+
+test('a damaged transaction index of a flushed segment is rebuilt, also after a crash', () => {
+  for (const isClean of [true, false]) {
+    const world = new LogWorld()
+    const producer = { producerId: 0, producerEpoch: 0, baseSequence: 0 }
+    const batch = { values: ['value'], ...producer, isTransactional: true }
+    world.log.appendAsFollower([buildTestBatch(batch, world.clock.timeMs)], 0, world.clock.timeMs)
+    world.endTransaction('ABORT', 0, 0)
+    world.log.roll(world.clock.timeMs)
+    world.log.close()
+    world.crash()
+    const index = `${world.path}/${offsetName(0)}.txnindex`
+    const entries = world.disk.readFile(index)
+    // The first two bytes are the version.
+    world.disk.writeFile(index, entries.with(1, 9))
+    world.open(isClean, 2).flushNow()
+    assert.deepEqual(world.disk.readFile(index), entries, `clean: ${isClean}`)
+  }
 })

@@ -1,5 +1,5 @@
-// BURROW and KAFKA_EXPORTER are the paths of these programs, version 1.9 or later. With REWRITE=1
-// the suite records Burrow's verdicts for the tests of the monitor.
+// BURROW and KAFKA_EXPORTER are the paths of these programs, from the versions 1.9 and 1.11. With
+// REWRITE=1 the suite records Burrow's verdicts for the tests of the monitor.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'

@@ -49,6 +49,7 @@ test("Burrow's API and the metrics show a stalled group", () =>
       assert.equal((await send(`GET ${path}`)).status, 404, path)
     assert.equal((await send('GET /groups/%')).status, 400)
     assert.partialDeepStrictEqual((await send('GET /metrics')).body.split('\n'), [
+      'kafka_consumergroup_current_offset_sum{consumergroup="a/\\"b",topic="orders"} 4',
       'kafka_consumergroup_lag{consumergroup="a/\\"b",partition="0",topic="orders"} 6',
       'kafka_consumergroup_lag{consumergroup="a/\\"b",partition="1",topic="orders"} -1',
       'burrow_kafka_consumer_status{cluster="local",consumer_group="a/\\"b"} 3',

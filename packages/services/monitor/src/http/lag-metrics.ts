@@ -4,7 +4,7 @@ import { groupStatus } from '../lag/status-rules.ts'
 import type { WatchedGroup } from '../lag/watched-group.ts'
 import type { Monitor, Watched } from '../monitor.ts'
 
-/** The gauges of kafka_exporter 1.9, of Burrow 1.9, and our own. */
+/** The gauges of kafka_exporter 1.12, of Burrow 1.9, and our own. */
 const GAUGES = {
   kafka_brokers: 'The number of brokers.',
   kafka_broker_info: 'The address of a broker.',
@@ -112,8 +112,7 @@ function addGroup(add: Add, { topics, settings }: Watched, group: WatchedGroup):
         withPartition(exporter, topic, source.partition),
         withPartition(burrow, topic, source.partition),
       ]
-      // kafka_exporter also sums the -1 of a missing offset.
-      offsetSum += position?.offset ?? -1
+      offsetSum += position?.offset ?? 0
       lagSum += position?.lag ?? 0
       add('kafka_consumergroup_current_offset', ofExporter, position?.offset ?? -1)
       add('kafka_consumergroup_lag', ofExporter, position?.lag ?? -1)

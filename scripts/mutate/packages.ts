@@ -3,9 +3,12 @@ import { packageFolders } from '../workspace.ts'
 /** These decide nothing about a user's data or access. */
 const EXEMPT = ['connect-datagen', 'sim', 'terminal', 'testing']
 
-/** The packages that get every fault each night, with their number of parts of about 400 faults. */
+/**
+ * The packages that get every fault each night, with their number of parts. A part has about 400
+ * faults, or 100 in `log`, whose tests take much longer.
+ */
 export const CORES: Readonly<Record<string, number>> = {
-  log: 8,
+  log: 32,
   raft: 2,
   group: 5,
   txn: 1,

@@ -1,11 +1,10 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as protocol from '@samsa/protocol'
-import type { Input } from '@samsa/protocol'
 import { Cluster, context, features } from '../../test/cluster.ts'
 import { filled } from '../../test/messages.ts'
 import { makeRecord } from '../records/make-record.ts'
-import { ScriptedController, uuidOf } from '../testing/scripted-controller.ts'
+import { uuidOf } from '../testing/scripted-controller.ts'
 import { activationRecords } from './activation.ts'
 import { completeReassignment, planReassignment } from './reassignment.ts'
 

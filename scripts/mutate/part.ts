@@ -1,4 +1,4 @@
-/** Turns a text such as `2/8` into a test of whether an index from 0 belongs to that part. */
+/** Parses a string such as `2/8`. Returns a predicate for the zero-based indexes in that part. */
 export function parsePart(text: string): (index: number) => boolean {
   const [part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? []
   if (part < 1 || part > parts)

@@ -11,10 +11,11 @@ import { root } from '../command.ts'
 import { isCrash, mentionsCrash } from './crashes.ts'
 import type { TrialInput } from './trial.ts'
 
-/** For each test. One takes milliseconds, and a test of malformed input throws ten thousand. */
+/** Each takes milliseconds, and a test of malformed input throws ten thousand. */
 const WATCHED_EXCEPTIONS = 200
 
-const { tests, places = [] } = (await json(process.stdin)) as TrialInput
+const { tests, places = [], watchedTest } = (await json(process.stdin)) as TrialInput
+let passedTests = 0
 
 /** See `REPORT_FD` in trial.ts. It writes at once, because the process may exit next. */
 const report = (line: string): void => void writeSync(3, `${line}\n`)
@@ -26,24 +27,17 @@ fc.configureGlobal({ seed: 1, endOnFailure: true })
 // would run all files.
 afterEach((context) => {
   if (!('passed' in context)) return
-  watchExceptions()
-  if (context.passed) return report('passed')
-  if (isCrash(Reflect.get(context, 'error'))) report('crash')
-  process.exit(1)
+  if (!context.passed) {
+    if (isCrash(Reflect.get(context, 'error'))) report('crash')
+    process.exit(1)
+  }
+  report('passed')
+  if (++passedTests === watchedTest) watchExceptions()
 })
 
 const inspector = new Session()
 inspector.connect()
-let exceptions = 0
-// The code under test can catch the error, and respond with the status 500 or never. The debugger
-// slows down each exception, so it is also on in the run without a fault, which sets the limit.
-inspector.on('Debugger.paused', ({ params }) => {
-  if (mentionsCrash(String(Reflect.get(params.data ?? {}, 'description')))) report('crash')
-  if (++exceptions === WATCHED_EXCEPTIONS)
-    void inspector.post('Debugger.setPauseOnExceptions', { state: 'none' })
-})
-await inspector.post('Debugger.enable')
-watchExceptions()
+if (watchedTest === 0) watchExceptions()
 if (places.length > 0) {
   await inspector.post('Profiler.enable')
   await inspector.post('Profiler.startPreciseCoverage', { callCount: true, detailed: true })
@@ -62,7 +56,13 @@ for (const path of tests) {
 }
 
 function watchExceptions(): void {
-  exceptions = 0
+  let exceptions = 0
+  inspector.on('Debugger.paused', ({ params }) => {
+    if (mentionsCrash(String(Reflect.get(params.data ?? {}, 'description')))) report('crash')
+    if (++exceptions === WATCHED_EXCEPTIONS)
+      void inspector.post('Debugger.setPauseOnExceptions', { state: 'none' })
+  })
+  void inspector.post('Debugger.enable')
   void inspector.post('Debugger.setPauseOnExceptions', { state: 'all' })
 }
 

@@ -25,6 +25,8 @@ export interface TrialInput {
   readonly fault?: Fault | undefined
   /** Places in the sources whose coverage is reported. */
   readonly places?: readonly Pick<Mutant, 'path' | 'start'>[]
+  /** After so many tests have passed, the debugger looks at each exception. */
+  readonly watchedTest?: number
 }
 
 export interface Trial {
@@ -35,10 +37,20 @@ export interface Trial {
   readonly outcome: 'passed' | 'failed' | 'timed out' | 'crashed'
   /** The test file that ran last. */
   readonly test: string
+  /** How many of its tests have passed. */
+  readonly passedTests: number
   /** How long each test file took. */
   readonly tookMs: ReadonlyMap<string, number>
   /** By test file: the indexes of the `places` that it has executed. */
   readonly reached: ReadonlyMap<string, ReadonlySet<number>>
+}
+
+const NO_TRIAL: Trial = {
+  outcome: 'passed',
+  test: '',
+  passedTests: 0,
+  tookMs: new Map(),
+  reached: new Map(),
 }
 
 /**
@@ -74,14 +86,19 @@ export async function runTests(
   limitMs: (test: string) => number,
   signal?: AbortSignal,
 ): Promise<Trial> {
-  let trial: Trial = { outcome: 'passed', test: '', tookMs: new Map(), reached: new Map() }
+  let trial = NO_TRIAL
   for (const tests of splitIntoProcesses(input.tests)) {
     if (trial.outcome !== 'passed' || signal?.aborted) break
     const last = await runProcess({ ...input, tests }, limitMs, signal)
     const tookMs = new Map([...trial.tookMs, ...last.tookMs])
     trial = { ...last, tookMs, reached: new Map([...trial.reached, ...last.reached]) }
   }
-  return trial
+  if (trial.outcome === 'passed' || trial.outcome === 'crashed' || signal?.aborted) return trial
+  // The code under test can catch a TypeError, and respond with the status 500 or never. Only the
+  // debugger sees that. It makes tests several times slower, so it watches only the one that failed.
+  const watched = { ...input, tests: [trial.test], watchedTest: trial.passedTests }
+  const { outcome } = await runProcess(watched, limitMs, signal)
+  return outcome === 'crashed' ? { ...trial, outcome } : trial
 }
 
 /** Neighbours share a process if both may. */
@@ -121,6 +138,7 @@ function runProcess(
     const tookMs = new Map<string, number>()
     let outcome: Trial['outcome'] | undefined
     let running = ''
+    let passedTests = 0
     const reached = new Map<string, ReadonlySet<number>>()
     const clock = new ProcessClock(child.pid)
     let since = clock.nowMs()
@@ -141,8 +159,11 @@ function runProcess(
     let hasCrashed = false
     const linesOf = (fd: number) => createInterface(child.stdio[fd] as Readable)
     linesOf(REPORT_FD).on('line', (line) => {
-      if (line.startsWith('file ')) next(line.slice(5))
-      else if (line.startsWith('reached ')) reached.set(running, new Set(JSON.parse(line.slice(8))))
+      if (line === 'passed' && outcome === undefined) passedTests++
+      if (line.startsWith('file ')) {
+        next(line.slice(5))
+        passedTests = 0
+      } else if (line.startsWith('reached ')) reached.set(running, new Set(JSON.parse(line.slice(8))))
       else if (outcome === undefined || line === 'crash') hasCrashed = line === 'crash'
     })
     // Only the runner's report has a hook that failed.
@@ -158,7 +179,7 @@ function runProcess(
       next('')
       outcome ??= code === 0 ? 'passed' : 'failed'
       if (outcome !== 'passed' && hasCrashed) outcome = 'crashed'
-      resolve({ outcome, test, tookMs, reached })
+      resolve({ outcome, test, passedTests, tookMs, reached })
     })
   })
 }

@@ -9,6 +9,8 @@ import { runTests, findTests } from './trial.ts'
 
 const RING = 'packages/foundation/stdx/src/ring.ts'
 const RING_TEST = 'packages/foundation/stdx/src/ring.test.ts'
+const HEAP = 'packages/foundation/stdx/src/heap.ts'
+const HEAP_TEST = 'packages/foundation/stdx/src/heap.test.ts'
 
 test('a planted fault fails the test that covers it, and the test passes without it', async () => {
   const sources = loadSources()
@@ -17,7 +19,7 @@ test('a planted fault fails the test that covers it, and the test passes without
     ({ before }) => before === 'this.#grow()',
   )
   assert.ok(fault !== undefined)
-  const tests = ['packages/foundation/stdx/src/heap.test.ts', RING_TEST]
+  const tests = [HEAP_TEST, RING_TEST]
   const usual = await runTests({ tests, places: [fault] }, () => 60_000)
   assert.deepEqual([...usual.reached.values()], [new Set(), new Set([0])])
   assert.deepEqual([usual.outcome, [...usual.tookMs.keys()]], ['passed', tests])
@@ -53,4 +55,20 @@ test('a TypeError, a ReferenceError and a file that does not load are not catche
     outcomeWith('export class', 'throw new RangeError(); export class'),
   ])
   assert.deepEqual(outcomes, ['failed', 'crashed', 'crashed', 'crashed', 'crashed'])
+})
+
+test('a TypeError that the code catches counts only in the test that fails', async () => {
+  const text = readFileSync(root + HEAP, 'utf8')
+  const hidden = 'try { null.length } catch {}'
+  const outcomeWith = async (inPush: string, inClear: string): Promise<unknown> => {
+    const after = text
+      .replace('let hole = this', `${inPush}; $&`)
+      .replace('this.#items.length = 0', inClear)
+    const fault = { path: HEAP, start: 0, end: text.length, after }
+    const trial = await runTests({ tests: [RING_TEST, HEAP_TEST], fault }, () => 60_000)
+    return [trial.outcome, trial.passedTests]
+  }
+  const inFirstPush = `if (!globalThis.hasPushed) { globalThis.hasPushed = true; ${hidden} }`
+  assert.deepEqual(await outcomeWith('', hidden), ['crashed', 1])
+  assert.deepEqual(await outcomeWith(inFirstPush, ''), ['failed', 1])
 })

@@ -163,7 +163,8 @@ function runProcess(
       if (line.startsWith('file ')) {
         next(line.slice(5))
         passedTests = 0
-      } else if (line.startsWith('reached ')) reached.set(running, new Set(JSON.parse(line.slice(8))))
+      } else if (line.startsWith('reached '))
+        reached.set(running, new Set(JSON.parse(line.slice(8))))
       else if (outcome === undefined || line === 'crash') hasCrashed = line === 'crash'
     })
     // Only the runner's report has a hook that failed.

@@ -72,3 +72,16 @@ test('a search does not decompress a record beyond max.decompressed.message.byte
   log.updateConfig({ ...log.config, maxDecompressedMessageBytes: 100 })
   assert.ok(log.search(1) instanceof Rejection)
 })
+
+test('a search in a worker does not decompress such a record either', () => {
+  const world = new LogWorld()
+  const { log } = world
+  log.append(large.slice(), OPTIONS)
+  log.updateConfig({ ...log.config, maxDecompressedMessageBytes: 100 })
+  const errors: unknown[] = []
+  createWork(world).search(log, 400, (result) =>
+    errors.push(result instanceof Rejection && result.errorCode),
+  )
+  world.clock.advance(0)
+  assert.deepEqual(errors, [errorCodes.INVALID_RECORD])
+})

@@ -155,3 +155,19 @@ test('a log without epochs writes no file for them, and its first one at once', 
   world.append({}, 3)
   assert.deepEqual(storedEpochs(world, world.path), [3])
 })
+
+test('an epoch whose write was overtaken by one that failed is written by the next settle', () => {
+  for (const isVolumeSynced of [false, true]) {
+    const world = new SteppedWorld()
+    const epochs = createEpochs(world)
+    epochs.assign(1, 10)
+    const removeFault = world.failOperation(0, 'EMFILE')
+    assert.throws(() => epochs.settleNow(), { code: 'EMFILE' })
+    removeFault()
+    world.settle()
+    if (isVolumeSynced) epochs.volumeSynced()
+    epochs.settleNow()
+    world.losePower()
+    assert.deepEqual(storedEpochs(world), [0, 1])
+  }
+})

@@ -191,7 +191,11 @@ export class LeaderEpochs {
     if (!this.#writing && !this.#unsynced) return
     this.#writes++
     this.#writing = false
+    // If this write throws, the file lacks the entries of the one that it has overtaken.
+    this.#unsynced = true
+    this.#changed = true
     writeCheckpointNow(this.#disk, this.#path, linesOf(this.#entries))
+    this.#changed = false
     this.#disk.syncDirectory(this.#folder.path)
     this.#settled()
   }

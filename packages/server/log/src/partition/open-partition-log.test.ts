@@ -49,3 +49,11 @@ test('a failed removal of deleted segments is reported, unless the fault is a pa
     assert.deepEqual(world.failures, expected)
   }
 })
+
+test('a log whose epochs cannot be written goes offline, and its flush fails', () => {
+  const world = new SteppedWorld()
+  world.append()
+  world.volume.fault = (_action, path) => (path.endsWith('checkpoint.tmp') ? 'EIO' : undefined)
+  const isDurable = world.wait((done) => world.log.flush(done))
+  assert.deepEqual([isDurable, world.log.isOffline, world.failures], [false, true, ['EIO']])
+})

@@ -95,7 +95,10 @@ export function* openStoredLog(context: LogContext, options: OpenLogOptions): Lo
     onCorruptSnapshot: (path, reason) =>
       logger.warn('Ignoring a damaged producer snapshot', { path, reason }),
   })
-  const epochs = new LeaderEpochs(disk, place, onFailed)
+  let stored: StoredLog | undefined
+  const epochs = new LeaderEpochs(disk, place, (error) =>
+    stored === undefined ? onFailed(error) : stored.fail(error),
+  )
   let topicId = options.topicId
   if (options.isNew) {
     log.segments.add(log.createSegment(options.logStartOffset, clock.nowMs()))
@@ -120,7 +123,7 @@ export function* openStoredLog(context: LogContext, options: OpenLogOptions): Lo
         cleanedTo: options.cleanedTo ?? 0,
         nowMs: () => clock.nowMs(),
       })
-  const stored = new StoredLog({
+  stored = new StoredLog({
     topic,
     partition,
     topicId,

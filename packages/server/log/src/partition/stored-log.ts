@@ -117,6 +117,7 @@ export class StoredLog implements PartitionLog {
     this.tier = new StoredTier(this, options, {
       deleteSegments: (segments, reason) =>
         this.#guard(undefined, () => this.#removeSegments(segments, reason)),
+      guard: (run) => this.#guard(undefined, run),
       truncating: (run) => this.#truncating(undefined, run),
       transactionsChanged: () => this.#updateFirstUnstable(),
     })

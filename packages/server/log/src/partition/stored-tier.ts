@@ -26,6 +26,8 @@ type StoredTierDependencies = Pick<
 /** The private operations of the log. */
 interface Owner {
   deleteSegments(segments: readonly Segment[], reason: string): void
+  /** Reports a DiskError of `run` to the log. */
+  guard(run: () => void): void
   /** Takes the log offline if `run` throws a DiskError. */
   truncating(run: () => void): void
   transactionsChanged(): void
@@ -67,7 +69,7 @@ export class StoredTier implements LogTier {
   }
 
   restoreEpochs(epochs: readonly EpochStart[]): void {
-    if (!this.#stored.isOffline) this.#dependencies.epochs.replace(epochs)
+    if (!this.#stored.isOffline) this.#owner.guard(() => this.#dependencies.epochs.replace(epochs))
   }
 
   closedSegments(fromOffset: number): CopyableSegment[] {

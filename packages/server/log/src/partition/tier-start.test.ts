@@ -257,3 +257,14 @@ test('local retention deletes nothing of a log that cannot be flushed', () => {
   assert.match(applyLocalRetention(world, 2)?.message ?? '', /cannot be flushed/)
   assert.equal(world.log.localLogStartOffset, 0)
 })
+
+test('restored epochs that meet a passing fault are written by the next flush', () => {
+  const world = new SteppedWorld()
+  const removeFault = world.failOperation(0, 'EMFILE')
+  world.log.tier.restoreEpochs([{ epoch: 3, startOffset: 0 }])
+  assert.ok(removeFault())
+  world.append({}, 3)
+  assert.ok(world.log.close())
+  const log = world.open({ wasCleanShutdown: true, recoveryPoint: 1 })
+  assert.deepEqual(log.tier.epochs, [{ epoch: 3, startOffset: 0 }])
+})

@@ -1,45 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { buildSegments, parseEpochs, segment } from '../../test/remote-segments.ts'
 import { planExpiry } from './expiry.ts'
 import type { ExpiryInput } from './expiry.ts'
 import { History } from './history.ts'
 import { restoredEpochs } from './lineage.ts'
-import { RemoteSegments } from './remote-segments.ts'
-import type { RemoteSegment, SegmentState } from './segment.ts'
-
-const partition = { topic: 't', topicId: 'id', index: 0 }
-/** `0@0 2@15`: epoch 0 begins at offset 0, epoch 2 at 15. */
-const parseEpochs = (text: string) =>
-  text
-    .split(' ')
-    .map((entry) => ({ epoch: parseInt(entry), startOffset: Number(entry.split('@')[1]) }))
-
-/** A record has 10 bytes, and its offset as its time. */
-function segment(id: string, epochsText: string, endOffset: number, brokerId = 1): RemoteSegment {
-  const epochs = parseEpochs(epochsText)
-  const startOffset = epochs[0]?.startOffset ?? 0
-  return {
-    id,
-    startOffset,
-    endOffset,
-    epochs,
-    brokerId,
-    maxTimestampMs: endOffset,
-    sizeBytes: 10 * (endOffset - startOffset + 1),
-    mayHaveAborts: false,
-  }
-}
-
-function buildSegments(
-  ...entries: (readonly [RemoteSegment, ...SegmentState[]])[]
-): RemoteSegments {
-  const segments = new RemoteSegments(partition)
-  for (const [copied, ...states] of entries) {
-    segments.apply({ kind: 'add', partition, segment: copied })
-    for (const state of states) segments.apply({ kind: 'update', partition, id: copied.id, state })
-  }
-  return segments
-}
+import type { RemoteSegment } from './segment.ts'
 
 /**
  * The leader of epoch 0 copied a, b and c. The leader of epoch 2 had only 15 of its records, and
@@ -173,4 +139,47 @@ test('a replaced leader leaves the copy of records that it never had, of whateve
     }).doomed.map(({ id }) => id)
   assert.deepEqual(doomedFrom(0), ['same'])
   assert.deepEqual(doomedFrom(20), ['a', 'b', 'same'])
+})
+
+test('each offset is read from one segment, also if only one record of it is left', () => {
+  const copied = [a, segment('same', '0@0', 9), segment('next', '0@5', 10), c]
+  const history = new History(copied, parseEpochs('0@0'))
+  assert.equal(piecesOf(history), 'a:0-9 next:10-10 c:20-29')
+  assert.deepEqual(
+    [0, 9, 10, 11, 19, 20, 29, 30].map((offset) => history.pieceAt(offset)?.segment.id),
+    ['a', 'a', 'next', undefined, undefined, 'c', 'c', undefined],
+  )
+})
+
+test('a segment that has only the record at offset 0 in common with the log is not foreign', () => {
+  const history = new History([a], parseEpochs('0@0 1@1'))
+  assert.deepEqual([piecesOf(history), history.foreign], ['a:0-0', []])
+})
+
+test('a history is current until its segments or epochs change', () => {
+  const [copied, epochs] = [[a, b], parseEpochs('0@0 2@15')]
+  const history = new History(copied, epochs)
+  assert.equal(history.isOf(copied, [...epochs]), true)
+  assert.equal(history.isOf([a], epochs), false)
+  assert.equal(history.isOf(copied, epochs.slice(0, 1)), false)
+  // The log changes its list in place.
+  epochs.splice(1, 1, ...parseEpochs('3@15'))
+  assert.equal(history.isOf(copied, epochs), false)
+})
+
+test('a copy allows local deletion only once the replica has its last record', () => {
+  const history = new History([a, b], parseEpochs('0@0'))
+  assert.deepEqual(
+    [19, 20].map((logEndOffset) => history.highestOffset({ localLogStartOffset: 0, logEndOffset })),
+    [9, 19],
+  )
+})
+
+test('a segment of an unknown epoch holds the start of the log only if it ends between that start and the first epoch', () => {
+  const startWith = (endOffset: number): number =>
+    new History([segment('unknown', '0@0', endOffset)], parseEpochs('5@20')).startOffset({
+      logStartOffset: 10,
+      localLogStartOffset: 30,
+    })
+  assert.deepEqual([9, 10, 19, 20].map(startWith), [30, 10, 10, 30])
 })

@@ -49,3 +49,18 @@ test('events go to the partition that Apache Kafka chooses', () => {
   )
   assert.deepEqual(partitions, [30, 46, 23, 46, 2, 47, 49, 35])
 })
+
+function roundTrip(changes: Partial<typeof segment>): SegmentEvent | undefined {
+  const changed = { ...segment, ...changes, mayHaveAborts: false }
+  return decodeEvent(encodeEvent({ kind: 'add', partition, segment: changed }, 2, 0))
+}
+
+test('the epochs of a segment are read in ascending order, however they were written', () => {
+  assert.deepEqual(roundTrip({ epochs: epochs.toReversed() }), roundTrip({}))
+})
+
+test('a segment must have an epoch and an offset', () => {
+  assert.equal(roundTrip({ endOffset: 100 })?.kind, 'add')
+  assert.throws(() => roundTrip({ endOffset: 99 }), /no epochs or no offsets/)
+  assert.throws(() => roundTrip({ epochs: [] }), /no epochs or no offsets/)
+})

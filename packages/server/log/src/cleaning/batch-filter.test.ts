@@ -131,3 +131,10 @@ test('the expired marker of a producer without data stays as an empty batch only
     }).filter(marked, 0)
   assert.deepEqual([new RecordBatch(rebuilt(filtered(3))).recordCount, filtered(4)], [0, undefined])
 })
+
+test('a batch of which only the header stays keeps its largest timestamp', () => {
+  const bytes = encodeBatch(['k0', 'old'], ['k0', 'old'], ['k0', 'old'])
+  const filter = filterOver([[0, 9]], 9, 1e6, { roundEndOffset: 3 })
+  const { recordCount, maxTimestamp } = new RecordBatch(rebuilt(filter.filter(bytes, 0)))
+  assert.deepEqual([recordCount, maxTimestamp], [0, 2])
+})

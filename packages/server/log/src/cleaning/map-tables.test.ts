@@ -18,3 +18,10 @@ test('a table is used again only when its pages have been discarded, and only if
   const larger = tables.take(1000)
   assert.ok(larger.table.byteLength >= 24_000 && !larger.isUsed)
 })
+
+test('a table is used again at once where pages cannot be discarded', () => {
+  const tables = new MapTables(undefined)
+  const { table } = tables.take(100)
+  tables.give(table)
+  assert.equal(tables.take(100).table, table)
+})

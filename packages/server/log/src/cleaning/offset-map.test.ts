@@ -120,3 +120,23 @@ test('the number of slots is limited by the memory and by the possible number of
     assert.ok(Math.floor(slots * 0.9) >= keys, `${slots} slots for ${keys} keys`)
   }
 })
+
+test('the number of slots is the largest prime that fits', () => {
+  assert.deepEqual(
+    [3, 4, 9, 25, 49, 121].map((fitting) => offsetMapSlots(fitting * BYTES_PER_SLOT, 1e9, 0.9)),
+    [3, 3, 7, 23, 47, 113],
+  )
+})
+
+test('a search ends, whichever slot is the only empty one', () => {
+  for (let first = 0; first < 20; first++) {
+    const map = emptyMap(5)
+    const keys = Array.from({ length: 5 }, (_, at) => Uint8Array.of(first + at))
+    for (const [offset, key] of keys.slice(0, 4).entries()) map.put(key, 0, 1, offset)
+    map.settle()
+    assert.deepEqual(
+      keys.map((key) => find(map, key, 0, 1)),
+      [0, 1, 2, 3, -1],
+    )
+  }
+})

@@ -1,65 +1,8 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { readCommitted } from '@samsa/sim'
-import { buildTestBatch, readFiles, WorstCase } from '../../test/log-world.ts'
-import type { TestBatch } from '../../test/log-world.ts'
-import { StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
-import type { CleaningLimits, CleaningOutcome, LogConfig } from '../index.ts'
-
-const FOLDER = '/a/words-0'
-const LIMITS: CleaningLimits = {
-  dedupeBufferBytes: 10_000,
-  loadFactor: 0.9,
-  ioBufferBytes: 300,
-  sliceBytes: 300,
-  pace: () => 0,
-}
-const keyed = (key: string): TestBatch => ({ keys: [key], values: ['value'] })
-const distinct = (count: number): TestBatch[] =>
-  Array.from({ length: count }, (_, at) => keyed(`${10 + at}`))
-const BATCH_BYTES = buildTestBatch(keyed('10'), 0).length
-
-/** A store with one compacted log. */
-class CleanedWorld extends StoreWorld {
-  readonly log = this.create('words', 0, TOPIC_ID)
-  outcomes: CleaningOutcome[] = []
-
-  constructor(segments: readonly TestBatch[][], config: Partial<LogConfig> = {}) {
-    super(['/a', '/b'], { cleanupPolicy: ['compact'], indexIntervalBytes: BATCH_BYTES, ...config })
-    const nowMs = this.clock.timeMs
-    for (const batches of segments) {
-      for (const batch of batches)
-        this.log.append(buildTestBatch(batch, nowMs), { origin: 'client', leaderEpoch: 0, nowMs })
-      this.log.roll(nowMs)
-    }
-    this.log.updateHighWatermark(this.log.logEndOffset)
-    this.pass(0)
-  }
-
-  /** Starts a round and runs at most `turns` of its steps. */
-  clean(limits: Partial<CleaningLimits> = {}, turns = 1000): CleaningOutcome | undefined {
-    this.outcomes = []
-    this.store.compaction.clean(this.log, { ...LIMITS, ...limits }, this.clock.timeMs, (outcome) =>
-      this.outcomes.push(outcome),
-    )
-    for (let turn = 0; turn < turns && this.outcomes.length === 0; turn++) {
-      this.disk.settle()
-      this.clock.advanceOne()
-    }
-    return this.outcomes[0]
-  }
-
-  offsets(): number[] {
-    return readCommitted(this.log, 10_000).map(({ offset }) => offset)
-  }
-
-  checkpoints(): string[] {
-    this.pass(0)
-    return ['/a', '/b'].map((directory) =>
-      this.text(`${directory}/cleaner-offset-checkpoint`).split('\n').slice(2).join(''),
-    )
-  }
-}
+import { BATCH_BYTES, CleanedWorld, distinct, FOLDER, keyed } from '../../test/cleaned-world.ts'
+import { buildTestBatch, LogWorld, readFiles, WorstCase } from '../../test/log-world.ts'
+import { TOPIC_ID } from '../../test/store-world.ts'
 
 /** Each with the end offset of the log after it. */
 const INTERRUPTIONS: Record<
@@ -252,4 +195,41 @@ test('the memory of the map is returned after each round, and the next round cle
     [world.offsets(), world.discarded.length, new Set(world.discarded).size],
     [[1, 3], 2, 1],
   )
+})
+
+test('a first timestamp of 0 counts as none for max.compaction.lag.ms, as in Apache Kafka', () => {
+  const delays = [0, 1].map((timestampMs) => {
+    const { store, log } = new CleanedWorld([[{ ...keyed('a'), timestampMs }]], {
+      maxCompactionLagMs: 100,
+    })
+    return store.compaction.examine(log, 1000)?.delayMs
+  })
+  assert.deepEqual(delays, [0, 899])
+})
+
+test('a disk that fails while a log is examined takes its directory offline', () => {
+  const world = new CleanedWorld([distinct(2)], { maxCompactionLagMs: 100 })
+  world.close(1)
+  const log = world.open().log('words', 0) ?? assert.fail()
+  world.volume.fault = () => 'EIO'
+  assert.equal(world.store.compaction.examine(log, world.clock.timeMs), undefined)
+  world.pass(0)
+  assert.deepEqual(world.failures, ['/a EIO'])
+})
+
+test('a directory is idle only after the round of its log, and others are idle at once', () => {
+  const world = new LogWorld({ cleanupPolicy: ['compact'] })
+  world.append(keyed('a'))
+  world.log.roll(world.clock.timeMs)
+  world.log.updateHighWatermark(1)
+  const outcome = world.startCleaning(1000) ?? assert.fail()
+  const idle: string[] = []
+  for (const directory of ['/data', '/dat'])
+    world.compaction.whenIdle(directory, () => idle.push(directory))
+  for (let turn = 0; outcome() === undefined; turn++) {
+    assert.ok(turn < 100, 'the round does not end')
+    assert.deepEqual(idle, ['/dat'])
+    world.turn()
+  }
+  assert.deepEqual(idle, ['/dat', '/data'])
 })

@@ -115,8 +115,7 @@ export class LogCleaning {
     if (this.#isAborted || this.#isOver) return
     this.#isAborted = true
     Atomics.store(new Int32Array(this.#stop), 0, 1)
-    this.#guard(() => this.#swap?.finishNow())
-    this.#guard(() => this.#removeOutput())
+    this.#guard(() => this.#cleanUp())
     // A pause of the throttle may be long.
     if (!this.#isWorking && !this.#isOver) this.#end({ state: 'aborted' })
   }
@@ -221,14 +220,18 @@ export class LogCleaning {
   #end(outcome: CleaningOutcome): void {
     this.#isOver = true
     // A slice that had begun before the stop may have written since.
-    if (outcome.state !== 'cleaned') this.#guard(() => this.#removeOutput())
+    if (outcome.state !== 'cleaned') this.#guard(() => this.#cleanUp())
     this.#options.done(outcome)
   }
 
-  #removeOutput(): void {
-    const { disk } = this.#options.log.log.home
-    if (this.#output !== undefined && this.#swap === undefined)
-      removeOutput(disk, this.#folder, this.#output)
+  /** Leaves no file of an unfinished segment. In a failed directory, recovery ends the swap. */
+  #cleanUp(): void {
+    const { log } = this.#options
+    if (this.#swap !== undefined) {
+      if (!log.isOffline) this.#swap.finishNow()
+    } else if (this.#output !== undefined) {
+      removeOutput(log.log.home.disk, this.#folder, this.#output)
+    }
   }
 
   #guard(run: () => void): void {

@@ -1,3 +1,4 @@
+import { DiskError, incomplete } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 import {
   CLEANED_SUFFIX,
@@ -57,7 +58,9 @@ export class SegmentSwap {
    */
   step(): 'sync' | 'turn' | 'over' {
     if (this.#isOver) return 'over'
-    const { value, done } = this.#steps.next()
+    const { value, done } = this.#isCommitted
+      ? orIncomplete(() => this.#steps.next())
+      : this.#steps.next()
     if (done !== true) return value
     this.#isOver = true
     return 'over'
@@ -65,7 +68,7 @@ export class SegmentSwap {
 
   /**
    * Completes the swap synchronously, or cancels it if readers have not seen the new segment.
-   * Called before a truncation or close.
+   * Called before a truncation or close, and after a passing fault.
    */
   finishNow(): void {
     if (!this.#isCommitted) return this.#withdraw()
@@ -78,7 +81,8 @@ export class SegmentSwap {
   #withdraw(): void {
     this.#isOver = true
     const { disk, folder } = this.#options.log.home
-    removeOutput(disk, folder.path, this.#options.cleaned.baseOffset)
+    // Recovery would install a `.swap` that is left, also over the result of later rounds.
+    orIncomplete(() => removeOutput(disk, folder.path, this.#options.cleaned.baseOffset))
   }
 
   *#run(): Generator<'sync' | 'turn', void> {
@@ -119,6 +123,15 @@ export class SegmentSwap {
       ),
     )
     yield 'sync'
+  }
+}
+
+/** Runs a change that is never tried again. If it fails, only recovery can repair the folder. */
+function orIncomplete<Result>(change: () => Result): Result {
+  try {
+    return change()
+  } catch (error) {
+    throw error instanceof DiskError ? incomplete('A swap of segments', error) : error
   }
 }
 

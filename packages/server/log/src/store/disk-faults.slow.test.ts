@@ -46,6 +46,9 @@ const OPERATIONS: Record<
   'a clean stop': (world, _log, ended) => world.store.close(1, ended),
 }
 
+/** These cannot be undone halfway. */
+const FINAL_OPERATIONS = ['a truncation', 'a new start', 'cleaning', 'a deletion']
+
 function prepared(): { world: StoreWorld; log: PartitionLog } {
   const world = new StoreWorld(['/a'], {
     fileDeleteDelayMs: 1,
@@ -86,7 +89,7 @@ for (const [name, run] of Object.entries(OPERATIONS)) {
         if (failed() === undefined) break
         // Only a restart repairs an incomplete change.
         const isIncomplete = world.logger.lines.some((line) => line.includes('is incomplete'))
-        assert.ok(!isIncomplete || ['a truncation', 'a new start', 'a deletion'].includes(name))
+        assert.ok(!isIncomplete || FINAL_OPERATIONS.includes(name))
         assert.deepEqual(
           world.failures,
           code === 'EIO' || isIncomplete ? ['/a EIO'] : [],

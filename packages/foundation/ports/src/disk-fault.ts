@@ -44,3 +44,12 @@ export function incomplete(change: string, error: DiskError): DiskError {
     ? new DiskError('EIO', error.path, `${change} is incomplete: ${error.message}`)
     : error
 }
+
+/** Runs such a change, and throws each DiskError of it as `incomplete`. */
+export function orIncomplete<Result>(change: string, run: () => Result): Result {
+  try {
+    return run()
+  } catch (error) {
+    throw error instanceof DiskError ? incomplete(change, error) : error
+  }
+}

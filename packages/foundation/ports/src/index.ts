@@ -10,7 +10,7 @@ export type {
   ThreadPool,
   ThreadPoolOptions,
 } from './thread-pool.ts'
-export { incomplete, isPassing } from './disk-fault.ts'
+export { incomplete, isPassing, orIncomplete } from './disk-fault.ts'
 export { syncFileNow } from './disk-sync.ts'
 export { makeCall, makeCalls, startInPool } from './disk-threads.ts'
 export type { CallsOutcome, DiskCall, DiskThreads, Together } from './disk-threads.ts'

@@ -1,4 +1,4 @@
-import { DiskError, incomplete } from '@samsa/ports'
+import { orIncomplete } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 import {
   CLEANED_SUFFIX,
@@ -59,7 +59,7 @@ export class SegmentSwap {
   step(): 'sync' | 'turn' | 'over' {
     if (this.#isOver) return 'over'
     const { value, done } = this.#isCommitted
-      ? orIncomplete(() => this.#steps.next())
+      ? orIncomplete('A swap', () => this.#steps.next())
       : this.#steps.next()
     if (done !== true) return value
     this.#isOver = true
@@ -81,8 +81,7 @@ export class SegmentSwap {
   #withdraw(): void {
     this.#isOver = true
     const { disk, folder } = this.#options.log.home
-    // Recovery would install a `.swap` that is left, also over the result of later rounds.
-    orIncomplete(() => removeOutput(disk, folder.path, this.#options.cleaned.baseOffset))
+    removeOutput(disk, folder.path, this.#options.cleaned.baseOffset)
   }
 
   *#run(): Generator<'sync' | 'turn', void> {
@@ -126,24 +125,20 @@ export class SegmentSwap {
   }
 }
 
-/** Runs a change that is never tried again. If it fails, only recovery can repair the folder. */
-function orIncomplete<Result>(change: () => Result): Result {
-  try {
-    return change()
-  } catch (error) {
-    throw error instanceof DiskError ? incomplete('A swap of segments', error) : error
-  }
-}
-
-/** Removes the files of a segment that was being written, whatever they are called by now. */
+/**
+ * Removes the files of a segment that was being written, whatever they are called by now. None may
+ * stay: recovery installs a `.swap` also over later rounds, and a `.cleaned` cancels later swaps.
+ */
 export function removeOutput(
   disk: { stat(path: string): unknown; remove(path: string): void },
   folder: string,
   baseOffset: number,
 ): void {
   const base = `${folder}/${offsetName(baseOffset)}`
-  for (const kind of SEGMENT_SUFFIXES) {
-    for (const suffix of [CLEANED_SUFFIX, SWAP_SUFFIX])
-      if (disk.stat(base + kind + suffix) !== undefined) disk.remove(base + kind + suffix)
-  }
+  orIncomplete('A cleaning', () => {
+    for (const kind of SEGMENT_SUFFIXES) {
+      for (const suffix of [CLEANED_SUFFIX, SWAP_SUFFIX])
+        if (disk.stat(base + kind + suffix) !== undefined) disk.remove(base + kind + suffix)
+    }
+  })
 }

@@ -4,6 +4,12 @@ import { buildTestBatch, LogWorld } from '../../test/log-world.ts'
 
 const PRODUCER = { values: ['value'], producerId: 1, producerEpoch: 0 }
 
+function batchAt(offset: number): Uint8Array {
+  const batch = Buffer.from(buildTestBatch({ values: ['value'] }, 0))
+  batch.writeBigInt64BE(BigInt(offset))
+  return batch
+}
+
 /**
  * Runs `change` once for each of its disk operations, which fails for lack of memory, and then
  * `check`.
@@ -65,6 +71,59 @@ test('an aborted transaction ends and stays hidden if its index cannot be writte
       world.log.close()
       world.open(true, world.log.logEndOffset)
       assertAborted(world)
+    },
+  )
+})
+
+test('a roll that has failed leaves no segment that would hide later changes after a restart', () => {
+  const changes: [(world: LogWorld) => unknown, number][] = [
+    [(world) => world.append({ values: ['value'] }), 3],
+    [({ log }) => log.truncateTo(1), 1],
+    [({ log }) => log.truncateFullyAndStartAt(1), 1],
+    [({ log }) => log.appendAsFollower(batchAt(2 ** 32), 0, 0), 2 ** 32 + 1],
+  ]
+  for (const [change, endOffset] of changes) {
+    withEachFault(
+      (world) => [0, 1].map(() => world.append({ values: ['value'] })),
+      (world) => world.log.roll(world.clock.timeMs),
+      (world) => {
+        change(world)
+        const { segmentCount } = world.log
+        assert.ok(world.log.close())
+        const log = world.open(true, endOffset)
+        assert.deepEqual([log.logEndOffset, log.segmentCount], [endOffset, segmentCount])
+      },
+    )
+  }
+})
+
+test('a log whose only segment cannot be replaced goes offline, and still has its offsets', () => {
+  const changes: ((world: LogWorld) => void)[] = [
+    ({ log }) => log.roll(0),
+    ({ log }) => log.truncateFullyAndStartAt(5),
+  ]
+  for (const change of changes) {
+    const world = new LogWorld()
+    world.log.truncateFullyAndStartAt(5)
+    world.volume.fault = (action) => (action === 'open' ? 'EMFILE' : undefined)
+    change(world)
+    assert.deepEqual([world.log.isOffline, world.log.localLogStartOffset], [true, 5])
+  }
+})
+
+test('an interrupted rebuild of indexes does not let appends overwrite records', () => {
+  withEachFault(
+    (world) => {
+      world.log.updateConfig((world.config = { ...world.config, indexIntervalBytes: 1 }))
+      for (let count = 0; count < 4; count++) world.append({ values: ['value'] })
+      world.log.close()
+      // The position of the first entry.
+      world.volume.corrupt(`${world.path}/00000000000000000000.index`, 7, 1)
+      world.open(true, 4)
+    },
+    ({ log }) => log.read(1, 1000, { isolation: 'logEnd', minOneMessage: true }),
+    ({ log }) => {
+      if (!log.isOffline) assert.equal(log.sizeInBytes, 4 * batchAt(0).length)
     },
   )
 })

@@ -1,4 +1,4 @@
-import { DiskError, isPassing } from '@samsa/ports'
+import { DiskError, isPassing, orIncomplete } from '@samsa/ports'
 import type { Disk } from '@samsa/ports'
 import { batchHeader } from '@samsa/protocol'
 import { unlessThrown } from '@samsa/stdx'
@@ -184,7 +184,12 @@ export class Segment {
     })
     segment.#largest = { timestampMs: -1, offset: baseOffset }
     segment.#isNew = true
-    if (baseOffset > 0) segment.#makeFiles()
+    try {
+      if (baseOffset > 0) segment.#makeFiles()
+    } catch (error) {
+      segment.file.close()
+      throw error
+    }
     return segment
   }
 
@@ -447,13 +452,15 @@ export class Segment {
     this.#bytesSinceIndexEntry = 0
     this.#largest = { timestampMs: -1, offset: this.baseOffset }
     this.#indexesHaveRoom = false
-    this.file.scanHeaders(0, end, (bytes, at, _position, sizeBytes) => {
-      this.noteBatch(bytes, at, sizeBytes, this.#indexIntervalBytes)
-      return true
-    })
+    orIncomplete('A rebuild of indexes', () =>
+      this.file.scanHeaders(0, end, (bytes, at, _position, sizeBytes) => {
+        this.noteBatch(bytes, at, sizeBytes, this.#indexIntervalBytes)
+        return true
+      }),
+    )
     this.sizeBytes = end
-    this.writeIndexes()
     this.indexesDirty = true
+    this.writeIndexes()
   }
 
   /** The position of that batch without looking at its size; the segment's end if there is none. */

@@ -1,3 +1,4 @@
+import { orIncomplete } from '@samsa/ports'
 import { assert } from '@samsa/stdx'
 import { DELETED_SUFFIX, offsetName, SEGMENT_SUFFIXES } from '../files/file-name.ts'
 import type { LogConfig } from '../log-config.ts'
@@ -38,6 +39,8 @@ export class SegmentedLog {
   /** Counts truncations, so that a flush under way does not raise the recovery point past one. */
   truncations = 0
   readonly #options: SegmentedLogOptions
+  /** The base offset of a segment that a roll has failed to create. Some of its files may exist. */
+  #failedRollOffset: number | undefined
 
   constructor(options: SegmentedLogOptions) {
     this.#options = options
@@ -79,20 +82,35 @@ export class SegmentedLog {
   roll(baseOffset: number, nowMs: number): Segment {
     const base = Math.max(baseOffset, this.logEndOffset)
     const { active } = this
+    this.#undoFailedRoll()
     if (active.sizeBytes > 0 && this.config.cleanupPolicy.includes('compact')) {
       // Below the log end if the log was truncated within a gap.
       const endOffset = active.nextOffset()
       if (endOffset > this.recoveryPoint) this.unflushedEnds.add(endOffset)
     }
-    if (active.baseOffset === base && active.sizeBytes === 0) this.removeNow(active)
-    else {
+    if (active.baseOffset === base && active.sizeBytes === 0) {
+      orIncomplete('A roll', () => {
+        active.file.close()
+        this.#removeFiles(base)
+        this.segments.add(this.createSegment(base, nowMs))
+        this.segments.remove(active)
+      })
+    } else {
       active.seal()
+      this.#failedRollOffset = base
+      this.segments.add(this.createSegment(base, nowMs))
+      this.#failedRollOffset = undefined
       if (this.home.checks !== undefined) this.home.queue.whenDone(() => active.noteClosed())
     }
-    const segment = this.createSegment(base, nowMs)
-    this.segments.add(segment)
     this.logEndOffset = base
-    return segment
+    return this.active
+  }
+
+  /** Comes before each change. At the next start, the empty segment would hide later records. */
+  #undoFailedRoll(): void {
+    if (this.#failedRollOffset === undefined) return
+    this.#removeFiles(this.#failedRollOffset)
+    this.#failedRollOffset = undefined
   }
 
   createSegment(baseOffset: number, nowMs: number): Segment {
@@ -112,6 +130,7 @@ export class SegmentedLog {
       this.active.canHold(lastOffset),
       () => `offset ${lastOffset} does not fit into segment ${this.active.baseOffset}`,
     )
+    this.#undoFailedRoll()
     if (!this.active.hasFiles) this.folderDirty = true
     this.active.append(bytes, this.config.indexIntervalBytes)
     this.logEndOffset = lastOffset + 1
@@ -155,11 +174,13 @@ export class SegmentedLog {
   /** Truncates to `offset`, which must be within the log. Returns the removed segments. */
   truncateTo(offset: number, nowMs: number, knownPosition?: number): Segment[] {
     assert(offset >= this.segments.first.baseOffset, 'a truncation keeps the first segment')
+    const hadFailedRoll = this.#failedRollOffset !== undefined
+    this.#undoFailedRoll()
     const removed = this.segments.all().filter((segment) => segment.baseOffset > offset)
     for (const segment of removed.toReversed()) this.removeNow(segment)
     this.unflushedEnds.keepOnly(this.recoveryPoint, offset)
     // Otherwise a loss of power could bring them back behind the shortened segment.
-    if (removed.length > 0) this.home.disk.syncDirectory(this.home.folder.path)
+    if (removed.length > 0 || hadFailedRoll) this.home.disk.syncDirectory(this.home.folder.path)
     this.active.truncateTo(offset, nowMs, knownPosition)
     this.logEndOffset = offset
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)
@@ -170,9 +191,16 @@ export class SegmentedLog {
   /** Removes all segments and begins at `offset`. Returns what was removed. */
   truncateFullyAndStartAt(offset: number, nowMs: number): Segment[] {
     const removed = [...this.segments.all()]
-    for (const segment of removed.toReversed()) this.removeNow(segment)
+    this.#undoFailedRoll()
+    for (const segment of removed.toReversed()) {
+      segment.file.close()
+      this.#removeFiles(segment.baseOffset)
+    }
     this.unflushedEnds.keepOnly(offset, offset)
-    this.segments.add(this.createSegment(offset, nowMs))
+    const first = this.createSegment(offset, nowMs)
+    // Only now, since even a log whose disk has failed must have a segment.
+    this.segments.clear()
+    this.segments.add(first)
     this.logEndOffset = offset
     this.recoveryPoint = Math.min(this.recoveryPoint, offset)
     this.#truncated(offset)
@@ -195,8 +223,9 @@ export class SegmentedLog {
     assert(!segments.includes(this.active), 'retention keeps the active segment')
     for (const segment of segments) {
       this.segments.remove(segment)
-      segment.rename(DELETED_SUFFIX)
       segment.file.close()
+      // A file that stays would come back at the next start, with a gap behind it.
+      orIncomplete('A deletion of segments', () => segment.rename(DELETED_SUFFIX))
     }
     this.folderDirty = true
     const names = segments.flatMap(({ baseOffset }) =>
@@ -230,7 +259,11 @@ export class SegmentedLog {
   removeNow(segment: Segment): void {
     this.segments.remove(segment)
     segment.file.close()
-    const base = `${this.home.folder.path}/${offsetName(segment.baseOffset)}`
+    this.#removeFiles(segment.baseOffset)
+  }
+
+  #removeFiles(baseOffset: number): void {
+    const base = `${this.home.folder.path}/${offsetName(baseOffset)}`
     for (const suffix of SEGMENT_SUFFIXES) {
       if (this.home.disk.stat(base + suffix) !== undefined) this.home.disk.remove(base + suffix)
     }

@@ -27,7 +27,7 @@ export class StartMark {
 
   moveTo(offset: number): void {
     const { disk } = this.#home
-    if (this.#offset === undefined) disk.writeFile(this.#path(offset), new Uint8Array(0))
+    if (this.#offset === undefined) disk.open(this.#path(offset), { create: true }).close()
     else if (this.#offset !== offset) disk.rename(this.#path(this.#offset), this.#path(offset))
     this.#offset = offset
   }

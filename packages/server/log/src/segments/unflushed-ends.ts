@@ -24,7 +24,7 @@ export class UnflushedEnds {
 
   add(offset: number): void {
     if (this.#offsets.includes(offset)) return
-    this.#home.disk.writeFile(this.#path(offset), new Uint8Array(0))
+    this.#home.disk.open(this.#path(offset), { create: true }).close()
     this.#offsets = [...this.#offsets, offset]
   }
 

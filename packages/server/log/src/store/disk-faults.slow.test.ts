@@ -47,7 +47,7 @@ const OPERATIONS: Record<
 }
 
 /** These cannot be undone halfway. */
-const FINAL_OPERATIONS = ['a truncation', 'a new start', 'cleaning', 'a deletion']
+const FINAL_OPERATIONS = ['a truncation', 'a new start', 'retention', 'cleaning', 'a deletion']
 
 function prepared(): { world: StoreWorld; log: PartitionLog } {
   const world = new StoreWorld(['/a'], {

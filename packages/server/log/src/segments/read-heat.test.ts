@@ -57,3 +57,50 @@ test('after a long read the device counts as being read, until many reads were q
   heat.readCold(2)
   assert.equal(heat.isLoading, false)
 })
+
+test('what a segment got in the last gigabyte stays hot when more is written to it', () => {
+  const written = { total: 0 }
+  const heat = new ReadHeat(written)
+  heat.wrote(100, 100)
+  written.total = 2 ** 29
+  heat.wrote(200, 100)
+  const hot = (): boolean[] => [99, 100, 200].map((position) => heat.isHot(position))
+  written.total = 2 ** 30 - 1
+  assert.deepEqual(hot(), [false, true, true])
+  written.total = 2 ** 30
+  assert.deepEqual(hot(), [false, false, true])
+})
+
+test('a batch that is written again after a truncation leaves the earlier ones hot', () => {
+  const written = { total: 0 }
+  const heat = new ReadHeat(written)
+  heat.wrote(0, 100)
+  written.total = 2 ** 29
+  heat.wrote(100, 100)
+  heat.wrote(100, 100)
+  assert.equal(heat.isHot(0), true)
+})
+
+test('each stall of a segment that fast reads made hot doubles the reads that it takes', () => {
+  const heat = new ReadHeat({ total: 0 })
+  const needed = Array.from({ length: 9 }, () => {
+    let reads = 0
+    for (; !heat.isHot(0); reads++) heat.readCold(0.1)
+    heat.readNow(4)
+    return reads
+  })
+  assert.deepEqual(needed, [8, 16, 32, 64, 128, 256, 512, 1024, 1024])
+})
+
+test('from 20 ms on, a synchronous read shows that the device is read and the cache was emptied', () => {
+  for (const [durationMs, isLong] of [
+    [19, false],
+    [20, true],
+  ] as const) {
+    const written = { total: 0 }
+    const [read, other] = [new ReadHeat(written), new ReadHeat(written)]
+    other.wrote(0, 100)
+    read.readNow(durationMs)
+    assert.deepEqual([read.isLoading, other.isHot(0)], [isLong, !isLong])
+  }
+})

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
+import { DiskError } from '@samsa/ports'
 import type { RecordsSlice } from '../index.ts'
 import { LogWorld } from '../../test/log-world.ts'
 
@@ -82,4 +83,17 @@ test('a read that stalls makes its segment cold, unless the system reports what 
   world.append({ values: ['v'.repeat(70_000)] })
   report(false)
   assert.equal(readRecords(world).hot, false)
+})
+
+test('a read in the background that cannot start reports the failure and holds no file', () => {
+  const world = new LogWorld()
+  world.append({ values: ['value'] })
+  const records = readRecords(world)
+  const fail = (): never => {
+    throw new DiskError('EIO', world.path, 'cannot read')
+  }
+  for (const file of world.disk.openFiles) Object.assign(file, { readCold: fail })
+  const counts: number[] = []
+  records.readCold(new Uint8Array(records.sizeBytes), 0, (count) => counts.push(count))
+  assert.deepEqual([counts, world.log.isOffline, world.disk.openFiles.size], [[-1], true, 0])
 })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { Prng } from '@samsa/stdx'
+import { SegmentWorld } from '../../test/segment-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
 import type { PartitionLog } from '../index.ts'
 
@@ -35,4 +36,24 @@ test('after a clean stop the checkpoint corrects a mark that another broker has 
   assert.equal(world.open().log('words', 0)?.logStartOffset, 2)
   world.kill()
   assert.equal(world.open().log('words', 0)?.logStartOffset, 2)
+})
+
+test('of several marks the highest counts, and the others are removed', () => {
+  const world = new SegmentWorld()
+  for (const offset of ['04', '10', '07'])
+    world.disk.writeFile(`/log/${offset.padStart(20, '0')}.start`, new Uint8Array(0))
+  assert.equal(world.log.startMark.load(world.disk.list('/log')), 10)
+  assert.deepEqual(world.names('.start'), ['10'])
+})
+
+test('a lowered mark survives a loss of power, and one that is low enough needs no disk', () => {
+  const world = new SegmentWorld()
+  const { startMark } = world.log
+  startMark.moveTo(6)
+  world.disk.syncDirectory('/log')
+  startMark.lowerTo(3)
+  const disk = world.losePower()
+  // The old disk rejects every call now.
+  for (const offset of [3, 4]) startMark.lowerTo(offset)
+  assert.deepEqual(world.names('.start', disk), ['3'])
 })

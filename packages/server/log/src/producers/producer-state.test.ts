@@ -165,3 +165,64 @@ test('of the snapshots that belong to no segment only the newest stays, and only
   assert.deepEqual(state.snapshotOffsets, [3])
   assert.deepEqual(disk.list('/log'), [files[2]])
 })
+
+test('the oldest open transaction is the first unstable one, also from a snapshot or one append', () => {
+  const { disk, state } = world()
+  const appends = [2, 0].map((offset, producerId) => {
+    const append = state.prepare(producerId, 'replication')
+    const batch = { values: ['value'], producerId, producerEpoch: 0, baseSequence: 0 }
+    append.appendData(buildTestBatch({ ...batch, isTransactional: true }, NOW_MS), 0, offset)
+    return append
+  })
+  state.apply(appends)
+  state.mapEndOffset = 3
+  state.takeSnapshot()
+  const loaded = world(disk).state
+  loaded.reloadSnapshots()
+  loaded.truncateAndReload(0, 3)
+  for (const other of [state, loaded]) {
+    assert.deepEqual([other.firstUnstableOffset, other.hasOngoingTransaction(1, 0)], [0, true])
+    replayEnd(other, 3, 1)
+    other.onHighWatermark(4)
+    assert.equal(other.firstUnstableOffset, 2)
+  }
+})
+
+test('a new log start offset ends the wait for markers below it, and needs no snapshot', () => {
+  const { state } = world()
+  replay(state, 0, { producerId: 1, isTransactional: true })
+  replayEnd(state, 1, 1)
+  state.removeExpired(NOW_MS + EXPIRATION_MS)
+  assert.deepEqual([state.firstUnstableOffset, state.isEmpty], [0, false])
+  state.onLogStartOffset(5)
+  assert.deepEqual(
+    [state.firstUnstableOffset, state.isEmpty, state.mapEndOffset, state.takeSnapshot()],
+    [undefined, true, 5, undefined],
+  )
+})
+
+test('a truncation keeps the snapshots after the start and up to the end, a full one none', () => {
+  const { disk, state } = world()
+  for (let offset = 0; offset < 4; offset++) {
+    replay(state, offset, { producerId: offset, isTransactional: true })
+    state.takeSnapshot()
+  }
+  replayEnd(state, 4, 0)
+  state.truncateAndReload(1, 3)
+  assert.deepEqual(state.snapshotOffsets, [2, 3])
+  assert.deepEqual([[...state.producers.keys()], disk.list('/log').length], [[0, 1, 2], 2])
+  replayEnd(state, 3, 0)
+  state.truncateFullyAndStartAt(1)
+  assert.deepEqual(
+    [state.isEmpty, state.firstUnstableOffset, state.snapshotOffsets, disk.list('/log')],
+    [true, undefined, [], []],
+  )
+})
+
+test('a snapshot that is forgotten keeps its file, and one that is unknown changes nothing', () => {
+  const { disk, state } = world()
+  for (const offset of [2, 1, 3, 2]) state.storeSnapshot(offset, new Uint8Array())
+  state.removeSnapshot(9)
+  assert.deepEqual([state.forgetSnapshot(9), state.forgetSnapshot(1)], [false, true])
+  assert.deepEqual([state.snapshotOffsets, disk.list('/log').length], [[2, 3], 3])
+})

@@ -51,6 +51,11 @@ class ReplayWorld extends SegmentWorld {
   })
   readonly state = this.newState()
 
+  constructor() {
+    // Without index entries, a replay reads the batches before its start too.
+    super({ indexIntervalBytes: 4096 })
+  }
+
   newState(): ProducerState {
     const state = new ProducerState({
       disk: this.disk,
@@ -202,6 +207,14 @@ test('a missing or damaged snapshot at a segment is made again from an earlier o
   check(9)
   check(3)
   assert.deepEqual([world.state.snapshotOffsets, world.state.isEmpty], [[3, 6, 9], true])
+})
+
+test('a snapshot that is made again keeps the producers of deleted segments', () => {
+  const world = new ReplayWorld()
+  world.snapshotAt(3)
+  world.log.removeLater([world.segmentOf(0)])
+  const { producers } = world.stateOf((offset) => offset < 6)
+  assert.deepEqual(world.snapshotAt(6), encodeProducerSnapshot(producers))
 })
 
 test('no snapshot is made from a damaged segment, whose repair starts instead', () => {

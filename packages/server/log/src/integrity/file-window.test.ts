@@ -7,7 +7,7 @@ import { FileWindow } from './file-window.ts'
 const PAGE_BYTES = 4096
 const CONTENT = Uint8Array.from({ length: 3 * PAGE_BYTES + 10 }, (_, at) => 1 + (at % 251))
 
-/** A window on a file whose reads fail if they touch `badPage`. It notes the length of each read. */
+/** A window on a file whose reads fail if they touch `badPage`. `reads` has their lengths. */
 function windowOn(badPage = -1, code = 'EIO'): { window: FileWindow; reads: number[] } {
   const disk = new MemoryDisk()
   disk.writeFile('/file', CONTENT)

@@ -4,15 +4,10 @@ import { batchHeader, buildEndTxnMarker, errorCodes, readBatches, Rejection } fr
 import { readCommitted } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
 import { buildTestBatch } from '../../test/log-world.ts'
+import { COMPACT, offsetsOf, SOUND } from '../../test/placed-batches.ts'
 import { FIRST, FOLDER, Replica } from '../../test/replica.ts'
 import { BEING_REPAIRED } from '../index.ts'
 import type { LogConfig, PartitionLog } from '../index.ts'
-
-const COMPACT: Partial<LogConfig> = { cleanupPolicy: ['compact'] }
-
-const SOUND = { damage: [], damagedIndexes: [] }
-const offsetsOf = (bytes: Uint8Array): number[] =>
-  Array.from(readBatches(bytes), (batch) => batch.baseOffset)
 
 /** Appends a batch as a follower does, and commits it. */
 function copyTo(log: PartitionLog, bytes: Uint8Array, nowMs = 1000): void {

@@ -214,3 +214,35 @@ test('a snapshot that is neither at the start of a segment nor the newest is rem
   world.open(true)
   assert.deepEqual(listOffsets(world, /\.snapshot$/), [2, 4, 6])
 })
+
+test('a tiered log without a checkpoint of epochs gets those of its batches, if it has any', () => {
+  for (const segments of [SEGMENTS, []]) {
+    const world = stopped(segments)
+    const path = `${world.path}/leader-epoch-checkpoint`
+    const original = readFiles(world.disk, world.path, /checkpoint/)
+    if (world.disk.stat(path) !== undefined) world.disk.remove(path)
+    world.config = { ...world.config, remoteStorageEnable: true }
+    world.open(true).close()
+    assert.deepEqual(readFiles(world.disk, world.path, /checkpoint/), original)
+  }
+})
+
+test('a log has no epoch whose batches recovery has cut off', () => {
+  const world = stopped()
+  world.volume.corrupt(pathOf(world, 2, '.log'), FIELD.checksum)
+  assert.deepEqual(world.open(false).tier.epochs, [{ epoch: 0, startOffset: 0 }])
+})
+
+test('epochs that are read again replace the checkpoint, even if the batches have none', () => {
+  const world = stopped([[batchAt(0, {}, -1), batchAt(1, {}, -1)]])
+  world.disk.writeFile(`${world.path}/leader-epoch-checkpoint`, Buffer.from('0\n1\n3 1\n'))
+  assert.deepEqual(world.open(false).tier.epochs, [])
+})
+
+test('a segment that is read for its transaction index and again for recovery counts once', () => {
+  const world = stopped([[transactionalAt(0, 1), markerAt(1, 1), transactionalAt(2, 1)]])
+  world.volume.corrupt(pathOf(world, 0, '.txnindex'), 1)
+  assert.deepEqual(world.open(false, 1).abortedTransactions(0, 3), [
+    { producerId: 1, firstOffset: 0 },
+  ])
+})

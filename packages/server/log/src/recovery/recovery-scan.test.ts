@@ -73,3 +73,10 @@ test('a slice ends once it has read its budget, and is damaged only if no batch 
   assert.deepEqual(slice(0, MEBIBYTE + 1), [2, true])
   assert.deepEqual(slice(MEBIBYTE, RECORD_BATCH_OVERHEAD), [2, true])
 })
+
+test('a base offset that has grown is noticed also in a batch that ends near the end of a read', () => {
+  for (const sizeBytes of [MEBIBYTE - 8, MEBIBYTE - 7, MEBIBYTE, MEBIBYTE + 1]) {
+    const content = Buffer.concat([sizedBatchAt(64, sizeBytes), batchAt(1)])
+    assert.equal(scan(content).nextOffset, 0, `${sizeBytes} bytes`)
+  }
+})

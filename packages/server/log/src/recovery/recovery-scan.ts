@@ -1,4 +1,4 @@
-import type { Job, JobContext } from '@samsa/ports'
+import type { File, Job, JobContext } from '@samsa/ports'
 import { batchHeader, RECORD_BATCH_OVERHEAD } from '@samsa/protocol'
 import { isIntact } from './batch-scan.ts'
 import { withFailures } from '../cleaning/job-outcome.ts'
@@ -7,6 +7,7 @@ import { joinedBytes } from '../partition/joined-bytes.ts'
 import { MAX_RELATIVE_OFFSET } from '../segments/offset-index.ts'
 
 const READ_BYTES = 1024 * 1024
+const OFFSET_BYTES = 8
 
 export interface ScanInput {
   readonly path: string
@@ -52,6 +53,10 @@ export default function scanForRecovery(
       let isDamaged = false
       while (!isDamaged && position + RECORD_BATCH_OVERHEAD <= end && position < stopAt) {
         const read = file.read(buffer, 0, Math.min(buffer.length, end - position), position)
+        const followingOffset = (at: number): number | undefined =>
+          at + OFFSET_BYTES <= read
+            ? batchHeader.baseOffset(buffer, at)
+            : (readBaseOffset(file, position + at) ?? input.followingOffset)
         let used = 0
         while (used + RECORD_BATCH_OVERHEAD <= read) {
           const sizeBytes = batchHeader.sizeBytes(buffer, used)
@@ -63,10 +68,13 @@ export default function scanForRecovery(
           const isInRange =
             firstOffset >= nextOffset && lastOffset - baseOffset <= MAX_RELATIVE_OFFSET
           const isSound = hasValidSize && isInRange && isIntact(buffer, used, sizeBytes)
+          // The CRC does not cover the base offset. One that has grown leaves a gap before its
+          // batch, and reaches into the next one.
           const isMisplaced =
             isSound &&
             firstOffset > nextOffset &&
-            overlapsNext(buffer.subarray(used, read), sizeBytes, nextOffset, input.followingOffset)
+            followingOffset(used + sizeBytes) ===
+              nextOffset + batchHeader.lastOffsetDelta(buffer, used) + 1
           isDamaged = !isSound || isMisplaced
           if (isDamaged) break
           kept.push(
@@ -98,19 +106,11 @@ export default function scanForRecovery(
   })
 }
 
-/**
- * The CRC does not cover the base offset. One that has grown leaves a gap before its batch, and
- * reaches into the next one.
- */
-function overlapsNext(
-  bytes: Uint8Array,
-  sizeBytes: number,
-  nextOffset: number,
-  nextSegmentOffset: number | undefined,
-): boolean {
-  const followingOffset =
-    sizeBytes + 8 > bytes.length ? nextSegmentOffset : batchHeader.baseOffset(bytes, sizeBytes)
-  return followingOffset === nextOffset + batchHeader.lastOffsetDelta(bytes, 0) + 1
+/** Undefined if the file ends before. */
+function readBaseOffset(file: File, position: number): number | undefined {
+  const bytes = new Uint8Array(OFFSET_BYTES)
+  const read = file.read(bytes, 0, OFFSET_BYTES, position)
+  return read === OFFSET_BYTES ? batchHeader.baseOffset(bytes, 0) : undefined
 }
 
 export const SCAN_JOB: Job<ScanInput, ScanOutput | JobFailure> = {

@@ -5,7 +5,8 @@ import type { SegmentedLog } from '../segments/segmented-log.ts'
 import type { SequenceBounds } from './batch-sequence.ts'
 
 /**
- * Records are trusted for at most this time after they were appended, and for at least half of it.
+ * Records are trusted for at most this time after they were appended. In a log that is read
+ * regularly, they are for at least half of it.
  */
 const FRESH_MS = 10 * 60_000
 

@@ -6,6 +6,7 @@ import {
   batchesAt,
   COMPACT,
   FIELD,
+  follow,
   replicaWith,
   SOUND,
   warningsOf,
@@ -156,4 +157,21 @@ test('a segment is not copied to remote storage with damage below the log start 
   const compute = manualCompute(clock, () => disk)
   const copy = replica.wait((done) => log.tier.prepareCopy(0, compute, done))
   assert.match(String(copy), /is damaged at byte 0/)
+})
+
+test('a patch changes nothing after its segment was truncated, written again and rolled', () => {
+  // The first copy fits in place. The second is held for a splice before the truncation.
+  for (const config of [{}, COMPACT]) {
+    const replica = replicaWith([batchesAt(0, 1, 2, 3), []], config)
+    replica.volume.corrupt(`${FIRST}.log`, 2 * batchAt(0).length + FIELD.checksum)
+    const patch = replica.segment.patch(replica.examine()?.damage[0] ?? assert.fail())
+    if (config === COMPACT) assert.ok(patch.take({ records: batchAt(3) }))
+    replica.log.truncateTo(1)
+    follow(replica.log, [batchAt(1, { values: ['of the new leader'] }), ...batchesAt(2, 3)])
+    replica.log.roll(1000)
+    const sound = replica.file()
+    assert.equal(patch.take({ records: batchAt(2) }), false)
+    replica.wait((done) => replica.segment.commit(done))
+    assert.deepEqual(replica.file(), sound)
+  }
 })

@@ -36,7 +36,7 @@ export class SegmentRepair implements ClosedSegment {
   readonly #segment: Segment
   readonly #checks: ReadChecks
   readonly #context: RepairContext
-  #patches: SegmentPatch[] = []
+  #patches: { patch: SegmentPatch; damage: Damage }[] = []
   #hasWritten = false
 
   constructor(log: StoredLog, segment: Segment, checks: ReadChecks, context: RepairContext) {
@@ -141,7 +141,6 @@ export class SegmentRepair implements ClosedSegment {
   patch(damage: Damage): Patch {
     const { log } = this
     const segment = this.#segment
-    const { health } = segment
     const patch = new SegmentPatch(
       {
         bounds: this.#checks.boundsOf(segment),
@@ -149,19 +148,33 @@ export class SegmentRepair implements ClosedSegment {
         sizeBytes: () => segment.sizeBytes,
         read: (position, length) => this.#read(position, length),
         write: (bytes, position, isLast) =>
-          !this.isGone && health.damage.includes(damage) && this.#write(bytes, position, isLast),
+          this.#hasDamage(damage) && this.#write(bytes, position, isLast),
         abortedTransactions: (from, to) => log.abortedTransactions(from, to),
         abortMarkers: (from, to) => this.#abortMarkers(from, to),
-        repaired: () => (health.damage = health.damage.filter((other) => other !== damage)),
+        repaired: () => {
+          const { health } = segment
+          health.damage = health.damage.filter((other) => other !== damage)
+        },
       },
       damage,
     )
-    this.#patches.push(patch)
+    this.#patches.push({ patch, damage })
     return patch
   }
 
+  /** Not after a truncation or a later scan. Other records may then be at its position. */
+  #hasDamage(damage: Damage): boolean {
+    return !this.isGone && this.#segment.health.damage.includes(damage)
+  }
+
   commit(done: (isDone: boolean) => void): void {
-    const splices = this.#patches.splice(0).flatMap(({ splice }) => splice ?? [])
+    const splices: Splice[] = []
+    for (const { patch, damage } of this.#patches.splice(0)) {
+      const { splice } = patch
+      if (splice === undefined) continue
+      if (!this.#hasDamage(damage)) return done(false)
+      splices.push(splice)
+    }
     if (splices.length > 0) return this.#rewrite(splices, done)
     if (!this.#hasWritten || this.isGone) return done(!this.isGone)
     this.#hasWritten = false

@@ -72,3 +72,26 @@ test('after one slow call the threads take the calls for 30 s, and longer if it 
     assert.equal(latency.holdsUp, false)
   }
 })
+
+test('the time with the threads starts again at 30 s after 16 minutes of direct calls', () => {
+  const isHeldLonger = (directMs: number): boolean => {
+    let nowMs = 0
+    const latency = new DiskLatency({ clock: { monotonicMs: () => nowMs }, slowMs: () => SLOW_MS })
+    latency.took('flush', SLOW_MS)
+    nowMs += 30_000 + directMs
+    latency.took('flush', SLOW_MS)
+    nowMs += 30_000
+    return latency.holdsUp
+  }
+  assert.deepEqual([16 * 60_000 - 1, 16 * 60_000].map(isHeldLonger), [true, false])
+})
+
+test('writes of less than 25 ms do not hold up the event loop, however many there are', () => {
+  const holdsUp = (writeMs: number): boolean => {
+    let nowMs = 0
+    const latency = new DiskLatency({ clock: { monotonicMs: () => nowMs }, slowMs: () => SLOW_MS })
+    for (; nowMs < 1000; nowMs += writeMs) latency.took('write', writeMs)
+    return latency.holdsUp
+  }
+  assert.deepEqual([24, 25].map(holdsUp), [false, true])
+})

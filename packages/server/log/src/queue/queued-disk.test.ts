@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DiskError } from '@samsa/ports'
-import type { Disk, File } from '@samsa/ports'
+import type { Disk, File, FileStat } from '@samsa/ports'
 import { MemoryDisk, SimDiskThreads } from '@samsa/sim'
 import { Prng } from '@samsa/stdx'
+import { WorstCase } from '../../test/log-world.ts'
+import { QueueWorld } from '../../test/queue-world.ts'
 import { DiskLatency } from './disk-latency.ts'
 import { QueuedDisk } from './queued-disk.ts'
 
@@ -221,4 +223,66 @@ test('a flush reports its own failure and that of an earlier write, but not a mi
   disk.writeFile('/d/x', new Uint8Array(2))
   flush('syncVolumeLater', '/d')
   assert.deepEqual(codes, [undefined, 'EIO', 'EIO'])
+})
+
+test('a flush of the volume covers the changes that were still queued', () => {
+  const world = new QueueWorld()
+  const outcomes: unknown[] = []
+  world.disk.writeFile('/d/x', Uint8Array.of(1))
+  world.disk.syncVolumeLater('/d', (error) => outcomes.push(error))
+  world.drain()
+  world.device.volume.losePower(new WorstCase())
+  assert.deepEqual(outcomes, [undefined])
+  assert.deepEqual([...world.device.volume.contents()], [['/d/x', Uint8Array.of(1)]])
+})
+
+test('the space is that of the last measurement only while a thread makes the calls', () => {
+  const world = new QueueWorld()
+  const totalBytesAt = (capacityBytes: number): number => {
+    world.device.volume.quota.capacityBytes = capacityBytes
+    const { totalBytes } = world.disk.space('/d')
+    world.drain()
+    return totalBytes
+  }
+  assert.deepEqual([100, 200, 300].map(totalBytesAt), [100, 100, 200])
+  world.threadsTake = 'nothing'
+  assert.deepEqual([400, 500].map(totalBytesAt), [400, 500])
+})
+
+/** Finds the names that it has in lower case by any spelling. */
+class CaseBlindDisk extends MemoryDisk {
+  override open(...[path, options]: Parameters<Disk['open']>): ReturnType<MemoryDisk['open']> {
+    return super.open(path.toLowerCase(), options)
+  }
+
+  override stat(path: string): FileStat | undefined {
+    return super.stat(path.toLowerCase())
+  }
+
+  hasOtherCase(path: string): boolean {
+    return path !== path.toLowerCase() && this.stat(path) !== undefined
+  }
+}
+
+test('a file system that ignores case finds a name in another case, also a queued one', () => {
+  for (const threadsTake of ['all', 'nothing'] as const)
+    for (const Device of [MemoryDisk, CaseBlindDisk]) {
+      const { device, disk } = new QueueWorld(threadsTake, Device)
+      device.writeFile('/d/meta.properties', new Uint8Array(0))
+      disk.makeDirectory('/d/words-0')
+      assert.deepEqual(
+        ['/d/Words-0', '/d/words-0', '/d/Other-0'].map((path) => disk.hasOtherCase(path)),
+        [Device === CaseBlindDisk, false, false],
+      )
+    }
+})
+
+test('a name that was used in another case is listed only as it is stored', () => {
+  const { device, disk } = new QueueWorld('all', CaseBlindDisk)
+  device.writeFile('/d/x', new Uint8Array(0))
+  disk.makeDirectory('/d/queued')
+  assert.equal(disk.stat('/d/X')?.sizeBytes, 0)
+  assert.deepEqual(disk.list('/d'), ['queued', 'x'])
+  disk.open('/d/X').close()
+  assert.deepEqual(disk.list('/d'), ['queued', 'x'])
 })

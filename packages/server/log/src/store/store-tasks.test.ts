@@ -209,3 +209,31 @@ test('a store that finds a directory locked releases the others', () => {
   assert.throws(() => world.openSecond(), /Failed to acquire lock/)
   assert.ok(world.disk.lock('/a/.lock'))
 })
+
+test('a log without new records is not flushed by time', () => {
+  const world = new StoreWorld(
+    ['/a'],
+    { flushMs: 10 },
+    { initialTaskDelayMs: 1, flushCheckIntervalMs: 1 },
+  )
+  append(world, world.create('words', 0, TOPIC_ID), 'one')
+  for (let turn = 0; turn < 5; turn++) world.pass(10)
+  assert.equal(world.flushes, 1)
+})
+
+test('a checkpoint of many logs takes several turns, and has a line for each', () => {
+  const world = new StoreWorld(['/a'])
+  for (let partition = 0; partition < 501; partition++) world.create('words', partition, TOPIC_ID)
+  const log = world.create('last', 0, TOPIC_ID)
+  append(world, log, 'sealed')
+  log.roll(world.clock.timeMs)
+  world.store.checkpoint()
+  world.disk.settle()
+  assert.equal(world.disk.stat('/a/replication-offset-checkpoint'), undefined)
+  world.pass(0)
+  assert.match(world.text('/a/replication-offset-checkpoint'), /^0\n502\n.*\nlast 0 1\n$/s)
+  const used = new Set<string>()
+  world.volume.fault = (_action, path) => void used.add(path.slice(path.indexOf('.')))
+  log.search(0)
+  assert.ok(used.has('.timeindex'), 'the indexes of the last log were released too')
+})

@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { MemoryDisk } from '@samsa/sim'
 import { chunksOf } from '@samsa/stdx'
 import { OffsetCheckpoint, readOffsetCheckpoint } from './offset-checkpoint.ts'
+import type { PartitionOffset } from './offset-checkpoint.ts'
 
 const PATH = '/data/recovery-point-offset-checkpoint'
 
@@ -98,4 +99,59 @@ test('a damaged file is rejected with the reason, so that no wrong recovery poin
     disk.writeFile(PATH, new TextEncoder().encode(damaged))
     assert.equal(typeof readOffsetCheckpoint(disk, PATH), 'string', JSON.stringify(damaged))
   }
+})
+
+test('a crash may leave the stored offset, the one being written, or the one that waits', () => {
+  const disk = directory()
+  const checkpoint = new OffsetCheckpoint(disk, PATH, assert.ifError)
+  /** The lowest and the highest offset that a start could read. */
+  const range = (): unknown[] => {
+    const offsets = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]
+    return [
+      offsets.findLast((offset) => !checkpoint.mayBeBelow('words-0', offset)),
+      offsets.find((offset) => !checkpoint.mayExceed('words-0', offset)),
+    ]
+  }
+  checkpoint.loaded(new Map([['words-0', 5]]))
+  assert.deepEqual(range(), [5, 5])
+  checkpoint.write([{ topic: 'words', partition: 0, offset: 7 }])
+  assert.deepEqual(range(), [5, 7])
+  checkpoint.write([{ topic: 'words', partition: 0, offset: 3 }])
+  assert.deepEqual(range(), [3, 7])
+  disk.settle()
+  assert.deepEqual(range(), [3, 3])
+})
+
+test('the file is written again only if a topic, a partition or an offset has changed', () => {
+  const first = { topic: 'words', partition: 0, offset: 1 }
+  const isWrittenAgain = (offsets: PartitionOffset[]): boolean => {
+    const disk = directory()
+    const checkpoint = new OffsetCheckpoint(disk, PATH, assert.ifError)
+    checkpoint.write([first])
+    disk.settle()
+    disk.remove(PATH)
+    Array.from(checkpoint.writeInSteps(() => chunksOf(offsets, 500)))
+    disk.settle()
+    return disk.stat(PATH) !== undefined
+  }
+  assert.equal(isWrittenAgain([{ ...first }]), false)
+  for (const change of [{ topic: 'other' }, { partition: 1 }, { offset: 2 }])
+    assert.equal(isWrittenAgain([{ ...first, ...change }]), true, JSON.stringify(change))
+  assert.equal(isWrittenAgain([]), true)
+})
+
+test('a directory without logs gets a checkpoint without entries', () => {
+  const disk = directory()
+  new OffsetCheckpoint(disk, PATH, assert.ifError).write([])
+  disk.settle()
+  assert.equal(text(disk), '0\n0\n')
+})
+
+test('a closed checkpoint is not replaced, since another process may have the directory', () => {
+  const disk = directory()
+  const checkpoint = new OffsetCheckpoint(disk, PATH, assert.ifError)
+  checkpoint.write([{ topic: 'words', partition: 0, offset: 1 }])
+  checkpoint.close()
+  disk.settle()
+  assert.equal(disk.stat(PATH), undefined)
 })

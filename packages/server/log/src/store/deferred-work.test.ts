@@ -40,6 +40,7 @@ test('retention removes the files of a segment after the delay, also if one is g
   assert.notDeepEqual(deleted(), [])
   world.pass(1)
   assert.deepEqual([deleted(), world.failures], [[], []])
+  assert.doesNotMatch(world.logger.lines.join(), /ERROR/)
 })
 
 test('a file of a segment that cannot be removed takes its directory offline', () => {

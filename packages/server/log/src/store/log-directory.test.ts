@@ -123,3 +123,13 @@ test('a stop syncs the volume of a directory at once from 64 logs on', () => {
   }
   assert.deepEqual([63, 64].map(syncsVolume), [false, true])
 })
+
+test('a checkpoint that is under way is not put in place after the lock is released', () => {
+  const world = new StoreWorld(['/a', '/b'])
+  world.store.checkpoint()
+  world.store.fail('/a', new DiskError('EIO', '/a', 'broken'))
+  world.store.close(1, () => {})
+  world.pass(1)
+  assert.equal(world.volume.locks.size, 0)
+  assert.equal(world.disk.stat('/a/replication-offset-checkpoint'), undefined)
+})

@@ -237,3 +237,26 @@ test('a checkpoint of many logs takes several turns, and has a line for each', (
   log.search(0)
   assert.ok(used.has('.timeindex'), 'the indexes of the last log were released too')
 })
+
+test('without log.flush.scheduler.interval.ms no log is flushed by time', () => {
+  const world = new StoreWorld(['/a'], { flushMs: 10 })
+  const log = world.create('words', 0, TOPIC_ID)
+  append(world, log, 'one')
+  world.pass(60_000)
+  assert.equal(log.recoveryPoint, 0)
+})
+
+test('a checkpoint writes waiting index entries, or takes their directory offline', () => {
+  for (const code of [undefined, 'EIO']) {
+    const world = new StoreWorld(['/a', '/b'], { indexIntervalBytes: 1 })
+    const log = world.create('words', 0, TOPIC_ID)
+    for (let count = 0; count < 40; count++) append(world, log, 'value')
+    const index = '/a/words-0/00000000000000000000.index'
+    // Each batch but the first has an entry, which begins with its offset.
+    const lastEntry = (): number => Buffer.from(world.disk.readFile(index)).readInt32BE(38 * 8)
+    assert.equal(lastEntry(), 0)
+    world.volume.fault = (action, path) => (action === 'write' && path === index ? code : undefined)
+    world.pass(30_000)
+    assert.deepEqual([lastEntry(), world.failures], code ? [0, ['/a EIO']] : [39, []])
+  }
+})

@@ -67,3 +67,8 @@ test('a sync frees its place when it succeeds, fails or finds its file closed', 
     assert.equal(ended, 40, fate)
   }
 })
+
+test('a disk that cannot look for names in another case has none', () => {
+  const disk = new MemoryDisk()
+  assert.equal(sparingDisk(disk, new OpenFiles(disk, 3)).hasOtherCase?.('/words-0'), false)
+})

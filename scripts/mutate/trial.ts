@@ -126,6 +126,8 @@ function runProcess(
   // A fault may fill the memory. With one collector thread, the process does not sleep while others
   // wait for a core.
   const args = ['--max-old-space-size=2048', '--single-threaded-gc', '--test-reporter=tap']
+  // Code that Maglev has compiled no longer counts its calls.
+  if (input.places !== undefined) args.push('--no-maglev')
   if (input.fault !== undefined) args.push('--import', preloadUrl(input.fault))
   return new Promise((resolve) => {
     const child = spawn(process.execPath, [...args, program], {

@@ -241,3 +241,16 @@ test('a flush is counted, and one that waits while its log is deleted fails', ()
   world.store.deleteLog('words', 0)
   assert.deepEqual(results, [false])
 })
+
+test('a creation that has failed leaves no folder that would replace the log in another directory', () => {
+  for (let index = 0; ; index++) {
+    const world = new StoreWorld(['/a', '/b'])
+    const failed = failCall(world, index, 'EMFILE')
+    const first = world.store.createLog('words', 0, { topicId: TOPIC_ID, config: world.config })
+    if ('append' in first) break
+    world.create('other', 0, TOPIC_ID)
+    append(world, world.create('words', 0, TOPIC_ID), 'kept')
+    world.close(1)
+    assert.equal(world.open().log('words', 0)?.logEndOffset, 1, failed())
+  }
+})

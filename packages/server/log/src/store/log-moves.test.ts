@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DiskError } from '@samsa/ports'
 import { HeldQueues } from '../../test/held-queues.ts'
-import { WorstCase } from '../../test/log-world.ts'
+import { buildTestBatch, WorstCase } from '../../test/log-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
 import type { LogConfig } from '../index.ts'
 
@@ -117,4 +117,34 @@ test('a clean stop keeps a future log as such, and gives it no line in a checkpo
     [store.log('words', 0)?.directory, store.futureLog('words', 0)?.directory],
     ['/a', '/b'],
   )
+})
+
+test('the copy of a move that was given up keeps its producers over a stop', () => {
+  const { world, store, queues, future } = caughtUp()
+  const nowMs = world.clock.timeMs
+  const batch = { values: ['one'], producerId: 1, producerEpoch: 0, baseSequence: 0 }
+  future.append(buildTestBatch(batch, nowMs), { origin: 'client', leaderEpoch: 0, nowMs })
+  queues.of('/a').hold()
+  store.replaceCurrentWithFuture('words', 0)
+  store.fail('/a', new DiskError('EIO', '/a', 'broken'))
+  queues.of('/a').release()
+  world.close(1)
+  const copy = world.open().futureLog('words', 0)
+  assert.deepEqual([copy?.logEndOffset, copy?.producerIdCount], [2, 1])
+})
+
+test('a move is rejected if the name of its topic does not fit into that of a future folder', () => {
+  for (const length of [213, 214]) {
+    const world = new StoreWorld(['/a', '/b'])
+    const topic = 't'.repeat(length)
+    world.create(topic, 0, TOPIC_ID)
+    const options = { topicId: TOPIC_ID, config: world.config, future: true }
+    const isCreated = 'append' in world.store.createLog(topic, 0, options)
+    world.close(1)
+    const topics = Array.from(world.open().logs(), (log) => log.topic)
+    assert.deepEqual(
+      [isCreated, topics],
+      length === 213 ? [true, [topic, topic]] : [false, [topic]],
+    )
+  }
 })

@@ -59,6 +59,7 @@ class DirectoryLogStore implements LogStore {
   readonly #future = new Map<string, StoredLog>()
   /** Logs that a future one has replaced, until that has their name on its disk. */
   readonly #leaving = new Map<string, StoredLog>()
+  readonly #failedCreations = new Map<string, { directory: LogDirectory; path: string }>()
   readonly #deferred: DeferredWork
   readonly #tasks: StoreTasks
   readonly compaction: StoreCompaction
@@ -179,6 +180,8 @@ class DirectoryLogStore implements LogStore {
     const isFuture = options.future === true
     const existing = (isFuture ? this.#future : this.#current).get(name)
     if (existing !== undefined) return this.#checkExisting(existing, options)
+    if (!this.#undoCreation(topic, partition))
+      return new Rejection('KAFKA_STORAGE_ERROR', `Error while creating log for ${name}`)
     const directory = chooseDirectory(
       this,
       options,
@@ -186,15 +189,14 @@ class DirectoryLogStore implements LogStore {
       this.#options.cordoned,
     )
     if (directory instanceof Rejection) return directory
-    const { disk } = this.#options.world
-    const unique = isFuture
-      ? markedFolderName(
-          topic,
-          partition,
-          this.#options.world.random.bytes(16),
-          FUTURE_FOLDER_SUFFIX,
-        )
-      : name
+    const { disk } = this.#context
+    const unique = isFuture ? this.#markedName(topic, partition, FUTURE_FOLDER_SUFFIX) : name
+    if (!unique.startsWith(name)) {
+      // A start would load it as a log of another topic. Apache Kafka cannot create its folder.
+      const reason = `Cannot move ${name} to another directory: the name of its topic is too long`
+      this.#logger.warn(reason)
+      return new Rejection('KAFKA_STORAGE_ERROR', reason)
+    }
     const place: LogPlace = {
       path: `${directory.path}/${unique}`,
       directory: directory.path,
@@ -235,11 +237,42 @@ class DirectoryLogStore implements LogStore {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       this.#fail(directory, error)
+      this.#failedCreations.set(name, { directory, path: place.path })
       return new Rejection(
         'KAFKA_STORAGE_ERROR',
         `Error while creating log for ${name} in dir ${directory.path}`,
       )
     }
+  }
+
+  /**
+   * Removes the folder that a failed creation has left. If the next one chose another directory, a
+   * start could prefer the empty folder. Returns false if the disk fails.
+   */
+  #undoCreation(topic: string, partition: number): boolean {
+    const name = folderName(topic, partition)
+    const left = this.#failedCreations.get(name)
+    if (left === undefined) return true
+    const { directory, path } = left
+    const { disk } = this.#context
+    const marked = `${directory.path}/${this.#markedName(topic, partition, DELETE_FOLDER_SUFFIX)}`
+    try {
+      if (!directory.isOffline && disk.stat(path) !== undefined) {
+        disk.rename(path, marked)
+        this.#deferred.removeTreeLater(marked, 0)
+        disk.syncDirectory(directory.path)
+      }
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+      this.#fail(directory, error)
+      return false
+    }
+    this.#failedCreations.delete(name)
+    return true
+  }
+
+  #markedName(topic: string, partition: number, suffix: string): string {
+    return markedFolderName(topic, partition, this.#options.world.random.bytes(16), suffix)
   }
 
   #checkExisting(log: StoredLog, { topicId }: CreateLogOptions): PartitionLog | Rejection {
@@ -360,7 +393,7 @@ class DirectoryLogStore implements LogStore {
     if (this.#directoryOf(log)?.isOffline !== false) return
     log.stop()
     this.#guard(log, () => {
-      const path = `${log.directory}/${markedFolderName(log.topic, log.partition, this.#options.world.random.bytes(16), suffix)}`
+      const path = `${log.directory}/${this.#markedName(log.topic, log.partition, suffix)}`
       this.#options.world.disk.rename(log.place.path, path)
       log.place.path = path
       this.#logger.info(
@@ -408,7 +441,9 @@ class DirectoryLogStore implements LogStore {
     this.#deferred.stop()
     this.#stopLoading()
     const { clock, disk } = this.#context
-    const online = [...this.#storedLogs()].filter(({ isOffline }) => !isOffline)
+    const { online = [], stopped = [] } = Object.groupBy(this.#storedLogs(), ({ isOffline }) =>
+      isOffline ? 'stopped' : 'online',
+    )
     const { queues } = this.#options
     let open = this.directories.length
     for (const directory of this.directories) {
@@ -419,9 +454,11 @@ class DirectoryLogStore implements LogStore {
         directory,
         logs: online.filter((log) => log.directory === path),
         compaction: this.compaction,
-        // Before the load the old marks are still right. A log that is leaving was not flushed.
+        // Before the load the old marks are still right. A log that has stopped or is leaving was
+        // not closed.
         mayBeMarked: () =>
-          this.loaded && !this.#leaving.values().some((log) => log.directory === path),
+          this.loaded &&
+          ![...stopped, ...this.#leaving.values()].some((log) => log.directory === path),
         whenWritten: (then) => (queues === undefined ? then() : queues.whenDone(path, then)),
         fail: (error) => this.#fail(directory, error),
       }

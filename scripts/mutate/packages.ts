@@ -5,10 +5,10 @@ const EXEMPT = ['connect-datagen', 'sim', 'terminal', 'testing']
 
 /**
  * The packages that get every fault each night, with their number of parts. A part has about 400
- * faults, or 100 in `log`, whose tests take much longer.
+ * faults.
  */
 export const CORES: Readonly<Record<string, number>> = {
-  log: 32,
+  log: 8,
   raft: 2,
   group: 5,
   txn: 1,

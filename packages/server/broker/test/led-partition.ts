@@ -18,7 +18,7 @@ export interface LedPartition {
   readonly turn: ReplyTurn
   readonly elect: (leaderEpoch: number) => void
   /** Makes disk operations of this kind fail; undefined: none fail any more. */
-  readonly fail: (action: 'sync' | 'read' | undefined, error?: 'EIO' | 'ENOMEM') => void
+  readonly fail: (action: 'sync' | 'read' | 'write' | undefined, error?: 'EIO' | 'ENOMEM') => void
 }
 
 export function openLog(
@@ -75,6 +75,7 @@ export async function onLedPartition(
       partitionEpoch: 0,
     }
     const partition = new Partition('ledger', TOPIC_ID, 0, registration, meters.of('ledger'), {
+      clock: world.clock,
       turn,
       allMeters: meters.all,
       isrUpdates: otherReplicas(world, turn),

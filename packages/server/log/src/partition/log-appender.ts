@@ -159,7 +159,7 @@ export class LogAppender {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       failed(error)
-      return this.#offline()
+      return this.#reject(KAFKA_STORAGE_ERROR, `Cannot append to ${name}: ${error.code}`)
     }
   }
 

@@ -422,3 +422,19 @@ test('a shard gets its timers, unless it has been unloaded', async () => {
     assert.deepEqual(ledger.texts, ['woken by a'])
   })
 })
+
+test('after a passing fault a write is to be tried again here, and after a failed disk elsewhere', async () => {
+  await onPartition(1, async ({ world, host, fail }) => {
+    const { hosted, ledger } = host()
+    hosted.load()
+    const errors: number[] = []
+    const faults = [['write', 'ENOMEM'], ['sync', 'ENOMEM'], [undefined], ['write', 'EIO']] as const
+    for (const [index, [action, error]] of faults.entries()) {
+      await sleep(world.clock, 1000)
+      fail(action, error)
+      hosted.ask((shard) => shard.put([`${index}`], (errorCode) => errors.push(errorCode)))
+    }
+    assert.deepEqual(errors, [code.COORDINATOR_NOT_AVAILABLE, 0, 0, code.NOT_COORDINATOR])
+    assert.deepEqual(ledger.texts, ['1', '2'])
+  })
+})

@@ -7,6 +7,7 @@ import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { BatchBuilder } from '@samsa/protocol'
 import { simLogging, Simulation } from '@samsa/sim'
+import type { MemoryVolume, SimNode } from '@samsa/sim'
 import { noOtherReplicas } from '../../../test/led-partition.ts'
 import { BrokerTopicMeters } from '../../metrics/topic-meters.ts'
 import { ReplyTurn } from '@samsa/wire'
@@ -21,6 +22,7 @@ const RECORD_BYTES = 700_000
 
 interface Scene {
   readonly world: World
+  readonly volume: MemoryVolume
   readonly store: LogStore
   readonly partition: Partition
   readonly log: PartitionLog
@@ -32,62 +34,62 @@ interface Scene {
 async function inScene(records: number, run: (scene: Scene) => Promise<unknown>): Promise<unknown> {
   const simulation = new Simulation({ seed: 3 })
   let found: unknown
-  simulation
-    .node('broker', async (world) => {
-      const store = openLogStore({ world, logging: simLogging(), directories: ['/a', '/b'] })
-      await new Promise<void>((resolve) =>
-        store.load({ configFor: () => DEFAULT_LOG_CONFIG }, resolve),
-      )
-      const [from, to] = store.directories
-      assert.ok(from !== undefined && to !== undefined)
-      const log = store.createLog('words', 0, {
-        topicId: TOPIC_ID,
-        config: DEFAULT_LOG_CONFIG,
-        directoryId: from.directoryId,
-      })
-      assert.ok('append' in log)
-      for (let count = 0; count < records; count++) {
-        const builder = new BatchBuilder({})
-        builder.append(0, null, new Uint8Array(RECORD_BYTES))
-        assert.equal(
-          log.append(builder.build(), { origin: 'client', leaderEpoch: 0, nowMs: 0 }).errorCode,
-          0,
-        )
-      }
-      const registered = {
-        replicas: [1],
-        directories: [''],
-        isr: [1],
-        removingReplicas: [],
-        addingReplicas: [],
-        elr: [],
-        lastKnownElr: [],
-      }
-      const registration = {
-        ...registered,
-        leader: 1,
-        leaderRecoveryState: 0,
-        leaderEpoch: 0,
-        partitionEpoch: 0,
-      }
-      const meters = new BrokerTopicMeters(new MetricRegistry()).all
-      const partition = new Partition('words', TOPIC_ID, 0, registration, meters, {
-        turn: new ReplyTurn(),
-        allMeters: meters,
-        isrUpdates: noOtherReplicas,
-      })
-      partition.log = log
-      const moves = new LogMoves(
-        store,
-        world.clock,
-        simLogging().logger('test'),
-        new ReplicationThrottle(world.clock, 11, 1),
-        () => {},
-      )
-      found = await run({ world, store, partition, log, moves, to })
-      moves.stop()
+  const machine: SimNode = simulation.node('broker', async (world) => {
+    const store = openLogStore({ world, logging: simLogging(), directories: ['/a', '/b'] })
+    await new Promise<void>((resolve) =>
+      store.load({ configFor: () => DEFAULT_LOG_CONFIG }, resolve),
+    )
+    const [from, to] = store.directories
+    assert.ok(from !== undefined && to !== undefined)
+    const log = store.createLog('words', 0, {
+      topicId: TOPIC_ID,
+      config: DEFAULT_LOG_CONFIG,
+      directoryId: from.directoryId,
     })
-    .start()
+    assert.ok('append' in log)
+    for (let count = 0; count < records; count++) {
+      const builder = new BatchBuilder({})
+      builder.append(0, null, new Uint8Array(RECORD_BYTES))
+      assert.equal(
+        log.append(builder.build(), { origin: 'client', leaderEpoch: 0, nowMs: 0 }).errorCode,
+        0,
+      )
+    }
+    const registered = {
+      replicas: [1],
+      directories: [''],
+      isr: [1],
+      removingReplicas: [],
+      addingReplicas: [],
+      elr: [],
+      lastKnownElr: [],
+    }
+    const registration = {
+      ...registered,
+      leader: 1,
+      leaderRecoveryState: 0,
+      leaderEpoch: 0,
+      partitionEpoch: 0,
+    }
+    const meters = new BrokerTopicMeters(new MetricRegistry()).all
+    const partition = new Partition('words', TOPIC_ID, 0, registration, meters, {
+      clock: world.clock,
+      turn: new ReplyTurn(),
+      allMeters: meters,
+      isrUpdates: noOtherReplicas,
+    })
+    partition.log = log
+    const moves = new LogMoves(
+      store,
+      world.clock,
+      simLogging().logger('test'),
+      new ReplicationThrottle(world.clock, 11, 1),
+      () => {},
+    )
+    found = await run({ world, volume: machine.volume, store, partition, log, moves, to })
+    moves.stop()
+  })
+  machine.start()
   assert.ok(await simulation.until(() => found !== undefined, 60_000), 'the story ends')
   return found
 }
@@ -134,4 +136,17 @@ test('a move drops records that the replica has truncated, and copies a batch in
     ]
   })
   assert.deepEqual(found, ['/b', 1, true])
+})
+
+test('a move continues after a passing fault in the flush of its copy', async () => {
+  const found = await inScene(1, async ({ world, volume, partition, log, moves, to }) => {
+    assert.equal(moves.start(partition, log, to), 0)
+    volume.fault = (action) => (action === 'syncDirectory' ? 'EMFILE' : undefined)
+    await sleep(world.clock, 1000)
+    const during = partition.log?.directory
+    volume.fault = undefined
+    await sleep(world.clock, 1000)
+    return [during, partition.log?.directory]
+  })
+  assert.deepEqual(found, ['/a', '/b'])
 })

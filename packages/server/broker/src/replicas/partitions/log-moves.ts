@@ -127,14 +127,14 @@ export class LogMoves {
     if (!isDurable) {
       future.whenFlushed(future.logEndOffset, (durable) => {
         if (durable) this.#step(partition, future, true)
-        else this.#moving.delete(partition)
+        else this.#clock.after(RETRY_MS, () => this.#step(partition, future))
       })
       return
     }
     // Writes that wait for a flush of the old log would fail with it.
     if (partition.leader.awaitsFlush) {
-      current.whenFlushed(current.logEndOffset, () =>
-        this.#clock.after(0, () => this.#step(partition, future, true)),
+      current.whenFlushed(current.logEndOffset, (durable) =>
+        this.#clock.after(durable ? 0 : RETRY_MS, () => this.#step(partition, future, true)),
       )
       return
     }

@@ -175,6 +175,7 @@ export class PartitionApplier {
     }
     const { turnContext, replication } = this.#options
     const leaderDependencies = {
+      clock: turnContext.world.clock,
       turn: turnContext.turn,
       allMeters: meters.all,
       isrUpdates: replication.isrUpdates,

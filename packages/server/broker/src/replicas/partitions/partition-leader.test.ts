@@ -81,19 +81,44 @@ test('a change of the leader epoch or the replicas commits no records that are n
   })
 })
 
-test('waiting producers get an error when the flush fails, and a repeated batch is flushed again', async () => {
+test('a flush that meets a passing fault is repeated, and its producers wait', async () => {
   await onLedPartition(1, async (scene) => {
     const { world, fail } = scene
     const told: string[] = []
     fail('sync', 'ENOMEM')
     write(scene, told, 'a', 0)
+    write(scene, told, 'b', 1)
     await sleep(world.clock, 1000)
-    assert.deepEqual(told, [`a: ${code.KAFKA_STORAGE_ERROR} at 0`])
-    fail(undefined)
     write(scene, told, 'a', 0)
-    assert.equal(told.length, 1, 'it waits for the flush again')
     await sleep(world.clock, 1000)
-    assert.deepEqual(told.slice(1), ['a: 0 at 1'])
+    assert.deepEqual([told.length, scene.log.highWatermark], [0, 0])
+    fail(undefined)
+    await sleep(world.clock, 1000)
+    assert.deepEqual(told.toSorted(), ['a: 0 at 2', 'a: 0 at 2', 'b: 0 at 2'])
+  })
+})
+
+test('a flush is not repeated for a node that no longer leads', async () => {
+  await onLedPartition(1, async (scene) => {
+    const { world, partition, fail } = scene
+    fail('sync', 'ENOMEM')
+    write(scene, [], 'a')
+    await sleep(world.clock, 1000)
+    partition.isLeader = false
+    partition.leader.resign()
+    fail(undefined)
+    await sleep(world.clock, 1000)
+    assert.equal(scene.log.highWatermark, 0)
+  })
+})
+
+test('waiting producers get an error when the disk fails in their flush', async () => {
+  await onLedPartition(1, async (scene) => {
+    const told: string[] = []
+    scene.fail('sync')
+    write(scene, told, 'a')
+    await sleep(scene.world.clock, 1000)
+    assert.deepEqual(told, [`a: ${code.KAFKA_STORAGE_ERROR} at 0`])
   })
 })
 

@@ -7,6 +7,7 @@ import type {
   CheckedRecords,
   PartitionLog,
 } from '@samsa/log'
+import type { Clock } from '@samsa/ports'
 import { batchHeader, errorByCode, readBatches, Rejection } from '@samsa/protocol'
 import type { ReplyTurn } from '@samsa/wire'
 import { code } from '../../base/error-codes.ts'
@@ -19,6 +20,7 @@ import { RejectedSequences } from './rejected-sequences.ts'
 
 /** What the leaders of all partitions share. */
 export interface LeaderDependencies {
+  readonly clock: Clock
   readonly turn: ReplyTurn
   /** The counters for all topics together. */
   readonly allMeters: TopicMeters
@@ -33,6 +35,8 @@ const ORDINARY_REJECTIONS: ReadonlySet<number> = new Set([
   code.RECORD_LIST_TOO_LARGE,
   code.KAFKA_STORAGE_ERROR,
 ])
+
+const FLUSH_RETRY_MS = 50
 
 const BEING_RESTORED = 'The topic is being restored, and takes other records when that has ended.'
 
@@ -66,6 +70,8 @@ export class PartitionLeader {
   #replicas: LedReplicas | undefined
   #resignations = 0
   #flushes = 0
+  /** The end of the records whose flush will be repeated; -1 if there are none. */
+  #unflushedEndOffset = -1
   #rejectedSequences: RejectedSequences | undefined
 
   constructor(partition: Partition, dependencies: LeaderDependencies) {
@@ -122,6 +128,7 @@ export class PartitionLeader {
   resign(): void {
     this.#resignations++
     this.#safeEndOffset = -1
+    this.#unflushedEndOffset = -1
     this.#endReplication()
     this.#waiters?.lost(0, code.NOT_LEADER_OR_FOLLOWER)
     this.#localWaiters?.lost(0, code.NOT_LEADER_OR_FOLLOWER)
@@ -132,10 +139,12 @@ export class PartitionLeader {
     this.countRequest()
     const log = this.#writableLog(options.leaderEpoch, -1)
     if (typeof log === 'number') return this.#reject(log, records)
-    // Unlike a storage error, this one makes the clients of a coordinator try again here.
-    if (log.queue.isFull && log.queue.isStalled)
+    const isClogged = log.queue.isFull && log.queue.isStalled
+    const outcome = isClogged ? undefined : log.append(records, options)
+    // Unlike a storage error, this one makes a coordinator and its clients try again here.
+    if (outcome === undefined || (outcome.errorCode === code.KAFKA_STORAGE_ERROR && !log.isOffline))
       return this.#reject(code.NOT_ENOUGH_REPLICAS, records)
-    return this.#appended(log, log.append(records, options), records)
+    return this.#appended(log, outcome, records)
   }
 
   /**
@@ -348,8 +357,7 @@ export class PartitionLeader {
       allMeters.messagesIn.count += count
       this.#partition.appended(outcome.sizeBytes)
     }
-    // A repeated batch may still wait for its flush, or need another one because the first one
-    // failed.
+    // A repeated batch may still wait for its flush.
     const needsFlush = outcome.awaitsFlush || (outcome.duplicate && endOffset > this.#safeEndOffset)
     if (needsFlush || !log.isWritten) this.#commitOnceSafe(log, endOffset, needsFlush)
     else this.#moveHighWatermark(log, endOffset)
@@ -368,6 +376,7 @@ export class PartitionLeader {
       // The high watermark of a follower is its leader's, and the batch may have been truncated
       // since.
       if (resignations !== this.#resignations) return
+      if (!isSafe && needsFlush && !log.isOffline) return this.#flushAgainLater(endOffset)
       // The replica may have moved to another directory, with this batch.
       const current = this.#partition.log ?? log
       this.#dependencies.turn.run(() => {
@@ -385,6 +394,18 @@ export class PartitionLeader {
     log.whenWritten((isWritten) =>
       isWritten && needsFlush ? log.whenFlushed(endOffset, ended) : ended(isWritten),
     )
+  }
+
+  /** After a passing fault. Without it, an idle partition would never commit these records. */
+  #flushAgainLater(endOffset: number): void {
+    const isScheduled = this.#unflushedEndOffset >= 0
+    this.#unflushedEndOffset = Math.max(this.#unflushedEndOffset, endOffset)
+    if (isScheduled) return
+    this.#dependencies.clock.after(FLUSH_RETRY_MS, () => {
+      const [{ log }, offset] = [this.#partition, this.#unflushedEndOffset]
+      this.#unflushedEndOffset = -1
+      if (log !== undefined && offset >= 0) this.#commitOnceSafe(log, offset, true)
+    })
   }
 
   /**

@@ -2,10 +2,12 @@ import { logConfig } from '@samsa/config'
 import type { BrokerConfig } from '@samsa/config'
 import { openPartitionLog } from '@samsa/log'
 import type { LogConfig, OpenPartitionLogOptions } from '@samsa/log'
+import { DiskError } from '@samsa/ports'
 import { batchHeader, LOG_OVERHEAD, readBatches } from '@samsa/protocol'
 import type { OffsetAndEpoch, ReplicatedLog } from '@samsa/raft'
 import { assert } from '@samsa/stdx'
 import { makeDurableDirectory } from '../../base/durable-directory.ts'
+import { code } from '../../base/error-codes.ts'
 
 export const METADATA_FOLDER = '__cluster_metadata-0'
 const METADATA_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
@@ -77,6 +79,7 @@ export class MetadataLog implements ReplicatedLog {
         leaderEpoch: partitionLeaderEpoch,
         nowMs: this.#nowMs(),
       })
+      this.#checkDisk(outcome, 'append to')
       assert(
         'baseOffset' in outcome && outcome.baseOffset === expected,
         `appending to the metadata log at ${expected} failed: ${JSON.stringify(outcome)}`,
@@ -87,6 +90,7 @@ export class MetadataLog implements ReplicatedLog {
   read(offset: number, maxBytes: number, endOffset: number): Uint8Array {
     if (offset >= endOffset) return new Uint8Array(0)
     const outcome = this.log.read(offset, maxBytes, { isolation: 'logEnd', minOneMessage: true })
+    this.#checkDisk(outcome, 'read')
     assert(
       'records' in outcome,
       `reading the metadata log at ${offset} failed with error ${outcome.errorCode}`,
@@ -136,6 +140,14 @@ export class MetadataLog implements ReplicatedLog {
 
   sizeBytes(): number {
     return this.log.sizeInBytes
+  }
+
+  /** Also after a passing fault, since the quorum cannot repeat a step. */
+  #checkDisk({ errorCode }: { errorCode: number }, action: string): void {
+    if (errorCode !== code.KAFKA_STORAGE_ERROR) return
+    const { directory, isOffline } = this.log
+    const cause = isOffline ? 'its disk has failed' : 'the process lacks descriptors or memory'
+    throw new DiskError('EIO', directory, `cannot ${action} the metadata log: ${cause}`)
   }
 }
 

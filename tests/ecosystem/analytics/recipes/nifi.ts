@@ -73,7 +73,9 @@ export const nifi: Suite = {
     await jvms.kill('flow')
     await recipe.placeOrders(recipe.avro())
     // Schema 1, the order 1, and a country with a negative length.
-    await recipe.shell.run(String.raw`printf '\0\0\0\0\1\2\1\n' | samsa produce orders`)
+    await recipe.shell.run(
+      String.raw`printf '\0\0\0\0\1\2\1\n' | samsa produce orders --value-format bytes`,
+    )
     startFlow()
     await expectOrders("after its own kill, it continues at its group's offsets")
     await eventually('orders-rejected has the damaged record', async () => {

@@ -134,6 +134,10 @@ export class WatchedCluster {
     )
   }
 
+  hasOfflineDirectory(id: number): boolean {
+    return this.#brokers.get(id)?.store.directories.some(({ isOffline }) => isOffline) === true
+  }
+
   damageOn(id: number): string | undefined {
     const damage = this.rot.get(id)?.()
     if (damage === undefined) this.rot.delete(id)

@@ -159,6 +159,7 @@ export class LogAppender {
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       failed(error)
+      this.#dropUnwrittenEpochs()
       return this.#reject(KAFKA_STORAGE_ERROR, `Cannot append to ${name}: ${error.code}`)
     }
   }
@@ -195,6 +196,20 @@ export class LogAppender {
     for (let at = 0; at < bytes.length; at += batchHeader.sizeBytes(bytes, at)) {
       const epoch = batchHeader.leaderEpoch(bytes, at)
       if (epoch >= 0) epochs.assign(epoch, batchHeader.baseOffset(bytes, at))
+    }
+  }
+
+  /**
+   * After a failed append. The next one would otherwise begin with an older epoch than the latest,
+   * and move the start of that epoch. One that starts at the end of the log may be the leader's.
+   */
+  #dropUnwrittenEpochs(): void {
+    const { epochs, log, failed } = this.#options
+    try {
+      epochs.truncateFromEnd(log.logEndOffset + 1)
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error
+      failed(error)
     }
   }
 

@@ -1,14 +1,9 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { buildTestBatch, LogWorld } from '../../test/log-world.ts'
+import { batchAt } from '../../test/placed-batches.ts'
 
 const PRODUCER = { values: ['value'], producerId: 1, producerEpoch: 0 }
-
-function batchAt(offset: number): Uint8Array {
-  const batch = Buffer.from(buildTestBatch({ values: ['value'] }, 0))
-  batch.writeBigInt64BE(BigInt(offset))
-  return batch
-}
 
 /**
  * Runs `change` once for each of its disk operations, which fails for lack of memory, and then
@@ -123,7 +118,27 @@ test('an interrupted rebuild of indexes does not let appends overwrite records',
     },
     ({ log }) => log.read(1, 1000, { isolation: 'logEnd', minOneMessage: true }),
     ({ log }) => {
-      if (!log.isOffline) assert.equal(log.sizeInBytes, 4 * batchAt(0).length)
+      if (!log.isOffline)
+        assert.equal(log.sizeInBytes, 4 * buildTestBatch({ values: ['value'] }, 0).length)
+    },
+  )
+})
+
+test('the epochs of batches that a follower could not append do not change earlier ones', () => {
+  const inEpoch = (offset: number, leaderEpoch: number) => batchAt(offset, {}, leaderEpoch)
+  const next = Buffer.concat([inEpoch(1, 3), inEpoch(2, 4)])
+  withEachFault(
+    ({ log }) => log.appendAsFollower(inEpoch(0, 3), 4, 0),
+    ({ log }) => log.appendAsFollower(next, 4, 0),
+    ({ log }) => {
+      if (log.logEndOffset === 1) {
+        assert.equal(log.latestEpoch, 3)
+        log.appendAsFollower(next, 4, 0)
+      }
+      assert.deepEqual(
+        [0, 1, 2].map((offset) => log.epochForOffset(offset)),
+        [3, 3, 4],
+      )
     },
   )
 })

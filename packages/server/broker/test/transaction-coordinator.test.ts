@@ -283,3 +283,22 @@ test("__transaction_state is created with Kafka's configuration when it is first
     ])
   })
 })
+
+test('a coordinator loads a partition whose log was created only after a passing fault', async () => {
+  const cluster = simCluster(9, { ...SETTINGS, 'log.dirs': '/data/a' })
+  await cluster.ready()
+  const { volume } = cluster.broker
+  await cluster.client(async (world, connect) => {
+    const rpc = connect()
+    volume.fault = (_action, path) =>
+      path.includes('/__transaction_state-') ? 'EMFILE' : undefined
+    const find = { request: FindCoordinatorRequest, response: FindCoordinatorResponse }
+    await rpc.request(find, 4, { keyType: 1, coordinatorKeys: ['late'] })
+    await sleep(world.clock, 500)
+    volume.fault = undefined
+    await sleep(world.clock, 2000)
+    const body = { transactionalId: 'late', transactionTimeoutMs: 1000 }
+    assert.equal((await rpc.request(initProducerId, 5, body)).errorCode, 0)
+    rpc.close()
+  })
+})

@@ -86,6 +86,8 @@ export class BrokerRole {
   #shares: ShareGroups | undefined
   #hasFailed = false
   #followers: readonly MetadataFollower[] = []
+  /** Links and coordinators, which work on the replicas whose logs are open. */
+  #replicaUsers: readonly { metadataApplied(delta: undefined): void }[] = []
   #imageWaiters: {
     readonly holds: (image: MetadataImage) => boolean
     readonly resolve: () => void
@@ -175,6 +177,10 @@ export class BrokerRole {
     for (const waiter of waiters) if (waiter.holds(image)) waiter.resolve()
   }
 
+  #replicasOpened(): void {
+    for (const user of this.#replicaUsers) user.metadataApplied(undefined)
+  }
+
   connectionClosed(connection: ServerConnection): void {
     this.#waitingFetches.drop(connection)
     this.#witness.connectionClosed(connection)
@@ -247,10 +253,8 @@ export class BrokerRole {
     const links = this.#createLinks()
     turn.run(() => {
       applier.applyImage(metadata.image)
-      links.metadataApplied(undefined)
-      shares.metadataApplied(undefined)
-      groups.metadataApplied(undefined)
-      transactions.metadataApplied(undefined)
+      this.#replicaUsers = [links, shares, groups, transactions]
+      this.#replicasOpened()
       this.#followers = [
         (delta, image) => applier.apply(delta, image),
         (delta) => links.metadataApplied(delta),
@@ -337,6 +341,7 @@ export class BrokerRole {
         moves: () => logMoves,
         replication,
         assigned: (partition, directoryId) => assignments.add(partition, directoryId),
+        openedLate: () => this.#replicasOpened(),
       }),
     )
     return { assignments, replication, logMoves, applier }

@@ -41,6 +41,8 @@ export interface PartitionApplierOptions {
   readonly replication: Replication
   /** Called when a replica got a directory that the controller does not know yet. */
   readonly assigned: (partition: Partition, directoryId: string) => void
+  /** Called when a log was created only after a passing fault. */
+  readonly openedLate: () => void
 }
 
 /**
@@ -250,9 +252,10 @@ export class PartitionApplier {
     const { turnContext, partitions, image } = this.#options
     turnContext.world.clock.after(REOPEN_MS, () => {
       if (this.#isStopped || partitions.get(partition.topic, partition.index) !== partition) return
-      turnContext.turn.run(() =>
-        this.#open(partition, wanted, this.configOf(image(), partition.topic)),
-      )
+      turnContext.turn.run(() => {
+        this.#open(partition, wanted, this.configOf(image(), partition.topic))
+        if (partition.log !== undefined) this.#options.openedLate()
+      })
     })
   }
 

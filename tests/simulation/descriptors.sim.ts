@@ -2,6 +2,8 @@ import type { Scenario } from '@samsa/sim'
 import { runCluster, WORKLOADS } from './cluster.sim.ts'
 import type { Variant } from './cluster.sim.ts'
 import type { Fault } from './cluster/fault-schedule.ts'
+import { shareGroup } from './cluster/share-members.ts'
+import { tiered, TIERED_WORKLOADS } from './tiered.sim.ts'
 
 /** The calls that take a file descriptor. */
 const OPENING = ['open', 'list', 'syncDirectory']
@@ -33,14 +35,21 @@ const fewDescriptors: Fault = (schedule, id, machine) => {
   }
 }
 
-const variant: Variant = {
-  plan: (plan) => plan,
-  workloads: [],
-  faults: Array.from({ length: WEIGHT }, () => ['few descriptors', fewDescriptors]),
-  finish: async () => {},
+const plain: Variant = { plan: (plan) => plan, workloads: [], faults: [], finish: async () => {} }
+
+function withFewDescriptors(variant: Variant): Variant {
+  const faults: Variant['faults'] = Array.from({ length: WEIGHT }, () => [
+    'few descriptors',
+    fewDescriptors,
+  ])
+  return { ...variant, faults: [...variant.faults, ...faults] }
 }
 
+/** The cluster of `cluster.sim.ts` with one more fault. Every third seed is tiered. */
 export const scenario: Scenario = {
   name: 'descriptors',
-  run: (seed, print) => runCluster(seed, print, WORKLOADS, () => variant),
+  run: (seed, print) =>
+    seed % 3 === 0
+      ? runCluster(seed, print, TIERED_WORKLOADS, (prng) => withFewDescriptors(tiered(prng)))
+      : runCluster(seed, print, [...WORKLOADS, shareGroup], () => withFewDescriptors(plain)),
 }

@@ -10,7 +10,7 @@ import { shareGroup } from './cluster/share-members.ts'
 import { coldReader, TierWatch } from './cluster/tier-watch.ts'
 import { copier, transactionalProducers } from './cluster/transactions.ts'
 
-const WORKLOADS = [
+export const TIERED_WORKLOADS = [
   transactionalProducers(1),
   copier,
   shareGroup,
@@ -100,5 +100,5 @@ function storeFaults(bucket: SimBucket): Record<string, Fault> {
  */
 export const scenario: Scenario = {
   name: 'tiered',
-  run: (seed, print) => runCluster(seed, print, WORKLOADS, tiered),
+  run: (seed, print) => runCluster(seed, print, TIERED_WORKLOADS, tiered),
 }

@@ -182,17 +182,23 @@ export class MemoryDisk implements Disk, Mount {
 
   readFile(path: string): Uint8Array {
     const file = this.open(path, { readOnly: true })
-    const bytes = new Uint8Array(file.size())
-    file.read(bytes, 0, bytes.length, 0)
-    file.close()
-    return bytes
+    try {
+      const bytes = new Uint8Array(file.size())
+      file.read(bytes, 0, bytes.length, 0)
+      return bytes
+    } finally {
+      file.close()
+    }
   }
 
   writeFile(path: string, bytes: Uint8Array): void {
     const file = this.open(path, { create: true })
-    file.truncate(0)
-    file.write([bytes], 0)
-    file.close()
+    try {
+      file.truncate(0)
+      file.write([bytes], 0)
+    } finally {
+      file.close()
+    }
   }
 
   syncDirectory(path: string): void {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { buildTestBatch, LogWorld } from '../../test/log-world.ts'
+import { buildTestBatch, LogWorld, WorstCase } from '../../test/log-world.ts'
 import { batchAt } from '../../test/placed-batches.ts'
 
 const PRODUCER = { values: ['value'], producerId: 1, producerEpoch: 0 }
@@ -85,6 +85,8 @@ test('a roll that has failed leaves no segment that would hide later changes aft
         change(world)
         const { segmentCount } = world.log
         assert.ok(world.log.close())
+        world.disk.settle()
+        assert.equal(world.disk.openFiles.size, 0)
         const log = world.open(true, endOffset)
         assert.deepEqual([log.logEndOffset, log.segmentCount], [endOffset, segmentCount])
       },
@@ -141,4 +143,16 @@ test('the epochs of batches that a follower could not append do not change earli
       )
     },
   )
+})
+
+test('a loss of power after a truncation does not bring back the segment of a failed roll', () => {
+  const world = new LogWorld()
+  for (let count = 0; count < 2; count++) world.append({ values: ['value'] })
+  world.volume.fault = (_action, path) => (path.endsWith('2.timeindex') ? 'EMFILE' : undefined)
+  world.log.roll(0)
+  world.volume.fault = undefined
+  assert.ok(world.log.flushNow())
+  world.log.truncateTo(1)
+  world.crash((volume) => volume.losePower(new WorstCase()))
+  assert.equal(world.open(false).segmentCount, 1)
 })

@@ -148,3 +148,15 @@ test('a move is rejected if the name of its topic does not fit into that of a fu
     )
   }
 })
+
+test('a move keeps a log that was created only at the second attempt', () => {
+  const world = new StoreWorld(['/a', '/b'])
+  const options = { topicId: TOPIC_ID, config: world.config }
+  world.volume.fault = (action) => (action === 'open' ? 'EMFILE' : undefined)
+  assert.ok(!('append' in world.store.createLog('words', 0, options)))
+  world.volume.fault = undefined
+  world.create('words', 0, TOPIC_ID)
+  world.store.createLog('words', 0, { ...options, future: true })
+  world.pass(1)
+  assert.deepEqual(folders(world), ['/a/words-0', '/b/words-0-future'])
+})

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { DiskError } from '@samsa/ports'
 import { errorCodes } from '@samsa/protocol'
-import { LogWorld } from '../../test/log-world.ts'
+import { LogWorld, WorstCase } from '../../test/log-world.ts'
 import { append, StoreWorld, TOPIC_ID } from '../../test/store-world.ts'
 import { adviceOn, readMetaProperties } from '../files/meta-properties.ts'
 import { openPartitionLog } from '../index.ts'
@@ -253,4 +253,22 @@ test('a creation that has failed leaves no folder that would replace the log in 
     world.close(1)
     assert.equal(world.open().log('words', 0)?.logEndOffset, 1, failed())
   }
+})
+
+test('the folder of a failed creation does not come back after a second fault and a loss of power', () => {
+  const cordoned = new Set<string>()
+  const world = new StoreWorld(['/a', '/b'], {}, { cordoned: () => cordoned })
+  for (const failing of ['open', 'syncDirectory']) {
+    world.volume.fault = (action) => (action === failing ? 'EMFILE' : undefined)
+    assert.throws(() => world.create('words', 0, TOPIC_ID))
+    world.volume.fault = undefined
+    if (failing === 'open') world.disk.syncDirectory('/a')
+  }
+  cordoned.add('/a')
+  const log = world.create('words', 0, TOPIC_ID)
+  assert.equal(log.directory, '/b')
+  append(world, log, 'kept')
+  assert.ok(log.flushNow())
+  world.losePower(new WorstCase())
+  assert.equal(world.open().log('words', 0)?.logEndOffset, 1)
 })

@@ -260,8 +260,9 @@ class DirectoryLogStore implements LogStore {
       if (!directory.isOffline && disk.stat(path) !== undefined) {
         disk.rename(path, marked)
         this.#deferred.removeTreeLater(marked, 0)
-        disk.syncDirectory(directory.path)
       }
+      // Also if an earlier attempt has renamed it, and failed here.
+      if (!directory.isOffline) disk.syncDirectory(directory.path)
     } catch (error) {
       if (!(error instanceof DiskError)) throw error
       this.#fail(directory, error)

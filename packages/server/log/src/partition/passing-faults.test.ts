@@ -156,3 +156,13 @@ test('a loss of power after a truncation does not bring back the segment of a fa
   world.crash((volume) => volume.losePower(new WorstCase()))
   assert.equal(world.open(false).segmentCount, 1)
 })
+
+test('a new leader keeps its epoch if its first append fails', () => {
+  const world = new LogWorld()
+  world.append({ values: ['value'] })
+  world.log.assignEpochStartOffset(5, 1)
+  world.volume.fault = (action, path) =>
+    action === 'write' && path.endsWith('.log') ? 'ENOMEM' : undefined
+  assert.notEqual(world.append({ values: ['value'] }, { leaderEpoch: 5 }).errorCode, 0)
+  assert.equal(world.log.latestEpoch, 5)
+})

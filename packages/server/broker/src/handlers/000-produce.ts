@@ -5,16 +5,12 @@ import { eachOf } from '../security/authorization/needs.ts'
 import { brokerHandler } from './broker-context.ts'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
-import type { Verdicts } from '../replicas/partitions/transaction-verification.ts'
 import { ownRecords, ProduceAppend } from './produce-append.ts'
 import { produceAtOffsets } from './produce-restore.ts'
 import { findRejection, withoutRepeats, withSummaries } from './produced-records.ts'
 import type { TopicData } from './produced-records.ts'
-import { transactionalBatches } from './produced-transaction.ts'
+import { transactionalBatches, verdictsFor } from './produced-transaction.ts'
 import type { TransactionalBatches } from './produced-transaction.ts'
-import { PRODUCER_SHED } from './load-shedding.ts'
-
-const NO_VERDICTS: Verdicts = new Map()
 
 /**
  * Versions 3 to 13 are supported; 0 to 2 are only advertised (see ApiVersions).
@@ -43,7 +39,7 @@ export const produce = brokerHandler(PRODUCE_AT_OFFSETS, {
         return rejectAll(topicData, acks, call, batches)
       if (batches !== undefined) return appendVerified(context, request, topicData, call, batches)
     }
-    return new ProduceAppend(context, call, request, topicData, NO_VERDICTS).append()
+    return new ProduceAppend(context, call, request, topicData).append()
   },
 })
 
@@ -57,9 +53,8 @@ function appendVerified(
 ): typeof LATER {
   let data: readonly TopicData[] | undefined = topicData
   context.verification.verify(batches, (verified) => {
-    const shed = batches.shed.map((partition) => [partition, PRODUCER_SHED.errorCode] as const)
-    const verdicts: Verdicts = shed.length === 0 ? verified : new Map([...verified, ...shed])
-    const result = new ProduceAppend(context, call, request, data ?? [], verdicts).append()
+    const verdictOf = verdictsFor(batches, verified)
+    const result = new ProduceAppend(context, call, request, data ?? [], verdictOf).append()
     data = undefined
     if (result !== LATER) call.reply(result)
   })

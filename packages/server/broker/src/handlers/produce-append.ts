@@ -17,11 +17,11 @@ import { isCompressed } from '../io-threads/summary-job.ts'
 import type { HostedTopic } from '../replicas/partitions/hosted-partitions.ts'
 import type { Partition } from '../replicas/partitions/partition.ts'
 import type { PartitionLeader } from '../replicas/partitions/partition-leader.ts'
-import type { Verdicts } from '../replicas/partitions/transaction-verification.ts'
 import type { TracedRecord } from '../telemetry/append-tracing.ts'
 import { checkProducedRecords } from './produced-records.ts'
 import type { PartitionData, TopicData } from './produced-records.ts'
 import { verificationRejection } from './produced-transaction.ts'
+import type { VerdictOf } from './produced-transaction.ts'
 import { PRODUCER_SHED, shedsProducer } from './load-shedding.ts'
 
 type PartitionResult = Mutable<
@@ -50,7 +50,7 @@ export class ProduceAppend {
   readonly #acks: number
   readonly #nowMs: number
   readonly #isAdminClient: boolean
-  readonly #verdicts: Verdicts
+  readonly #verdictOf: VerdictOf | undefined
   readonly #responses: { name: string; topicId: string; partitionResponses: PartitionResult[] }[] =
     []
   #traced: TracedRecord[] | undefined
@@ -81,14 +81,14 @@ export class ProduceAppend {
     call: Call<typeof ProduceResponse>,
     request: ProduceRequest,
     topicData: readonly TopicData[],
-    verdicts: Verdicts,
+    verdictOf?: VerdictOf,
   ) {
     this.#context = context
     this.#call = call
     this.#request = request
     this.#topics = topicData
     this.#acks = request.acks
-    this.#verdicts = verdicts
+    this.#verdictOf = verdictOf
     this.#nowMs = context.world.clock.nowMs()
     this.#isAdminClient = call.clientId === '__admin_client'
   }
@@ -189,7 +189,7 @@ export class ProduceAppend {
     if (partition === undefined) return this.#reject(index, this.#missing(data, index))
     const invalid = checkProducedRecords(records, this.#call.apiVersion)
     if (invalid !== 0 || records === null) return this.#reject(index, invalid)
-    const verdict = this.#verdicts.get(partition)
+    const verdict = this.#verdictOf?.(partition, records)
     if (typeof verdict === 'number') {
       const { errorCode, errorMessage } = verificationRejection(verdict, this.#call.apiVersion)
       return { ...this.#reject(index, errorCode), errorMessage }

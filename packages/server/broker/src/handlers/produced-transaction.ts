@@ -1,8 +1,12 @@
+import type { VerificationGuard } from '@samsa/log'
 import { errorByCode, NO_PRODUCER_ID, Rejection } from '@samsa/protocol'
 import type { BrokerContext } from './broker-context.ts'
 import type { Call } from '../requests/call.ts'
 import { code } from '../base/error-codes.ts'
-import type { UnverifiedBatches } from '../replicas/partitions/transaction-verification.ts'
+import type {
+  UnverifiedBatches,
+  Verdicts,
+} from '../replicas/partitions/transaction-verification.ts'
 import { produceSupport } from '../replicas/partitions/transaction-verification.ts'
 import { checkProducedRecords, readProducer } from './produced-records.ts'
 import type { TopicData } from './produced-records.ts'
@@ -65,6 +69,32 @@ export function transactionalBatches(
     batches,
     shed,
     retriesConcurrent: true,
+  }
+}
+
+/** The guard or the error code for a batch; undefined if it needs no verification. */
+export type VerdictOf = (
+  partition: Partition,
+  records: Uint8Array,
+) => VerificationGuard | number | undefined
+
+/**
+ * While the coordinator was asked, this broker may have become the leader of a partition, or moved
+ * its log. Such a log would reject the batch with INVALID_TXN_STATE, which ends the transaction.
+ * It gets an error after which the producer sends it again.
+ */
+export function verdictsFor(
+  { batches, shed }: TransactionalBatches,
+  verified: Verdicts,
+): VerdictOf {
+  const askedLogs = new Set(batches.map(({ log }) => log))
+  return (partition, records) => {
+    if (shed.includes(partition)) return PRODUCER_SHED.errorCode
+    const log = partition.leaderLog(-1)
+    const { producerId, isTransactional } = readProducer(records)
+    const isNew = typeof log === 'object' && !askedLogs.has(log)
+    if (isNew && isTransactional && producerId > NO_PRODUCER_ID) return code.NOT_LEADER_OR_FOLLOWER
+    return verified.get(partition)
   }
 }
 

@@ -22,8 +22,9 @@ const jobs = new Map<string, unknown>()
 port.on('message', (request: ComputeRequest) => void run(request))
 
 async function run({ id, module, input }: ComputeRequest): Promise<void> {
+  // A failed import ends this thread, so that the next one loads all modules anew.
+  if (!jobs.has(module)) jobs.set(module, (await import(module)).default)
   try {
-    if (!jobs.has(module)) jobs.set(module, (await import(module)).default)
     const job = jobs.get(module)
     assert(typeof job === 'function', () => `${module} exports no job as default`)
     const progress = (fraction: number): void => reply({ id, kind: 'progress', fraction })

@@ -1,9 +1,10 @@
 import { Worker } from 'node:worker_threads'
 
 import type { Compute, PoolJob, ThreadPool, ThreadPoolOptions } from '@samsa/ports'
-import { asError } from '@samsa/stdx'
+import { asError, messageOf } from '@samsa/stdx'
 
 import type { ComputeReply, ComputeRequest } from './compute-message.ts'
+import { couldNotStart } from './descriptors.ts'
 import { NodeThreadPool } from './pool/thread-pool.ts'
 import { clearTimeout, setTimeout } from './real-timers.ts'
 
@@ -24,10 +25,13 @@ interface WorkerSlot {
 
 /** An idle worker ends after this time, because it uses about ten megabytes. */
 const IDLE_MS = 10_000
+/** The pause after a worker could not start. */
+const RESTART_MS = 200
 
 /**
  * Runs jobs in worker threads, which are started when they are needed. Each runs one job at a time,
- * and further jobs wait in order.
+ * and further jobs wait in order. They also wait while no worker can start, since their callers
+ * would take an error for a fault of the job's input.
  */
 export class NodeCompute implements Compute {
   readonly #size: number
@@ -35,6 +39,9 @@ export class NodeCompute implements Compute {
   readonly #waiting: Task[] = []
   readonly #waitingSerial: Task[] = []
   #nextId = 0
+  /** No worker is started before it fires. */
+  #pause: NodeJS.Timeout | undefined
+  #hasWarned = false
   #closed = false
 
   /** `size`: the maximum number of worker threads. */
@@ -48,8 +55,7 @@ export class NodeCompute implements Compute {
     // The job determines the type of the output, and structured cloning keeps it.
     const typed = done as (error: Error | undefined, output: unknown) => void
     const { isSerial = false, timeoutMs } = job
-    const queue = isSerial ? this.#waitingSerial : this.#waiting
-    queue.push({ request, isSerial, timeoutMs, done: typed, progress })
+    this.#queueOf(isSerial).push({ request, isSerial, timeoutMs, done: typed, progress })
     this.#next()
   }
 
@@ -60,6 +66,7 @@ export class NodeCompute implements Compute {
   /** Ends the workers. `done` of unfinished jobs is not called. */
   async close(): Promise<void> {
     this.#closed = true
+    clearTimeout(this.#pause)
     this.#waiting.length = 0
     this.#waitingSerial.length = 0
     await Promise.all(
@@ -68,6 +75,10 @@ export class NodeCompute implements Compute {
         return slot.worker.terminate()
       }),
     )
+  }
+
+  #queueOf(isSerial: boolean): Task[] {
+    return isSerial ? this.#waitingSerial : this.#waiting
   }
 
   #next(): void {
@@ -79,8 +90,13 @@ export class NodeCompute implements Compute {
     if (this.#closed || queue.length === 0) return
     let slot = this.#slots.find((candidate) => candidate.task === undefined)
     if (slot === undefined) {
-      if (this.#slots.length >= this.#size) return
-      slot = this.#start()
+      if (this.#slots.length >= this.#size || this.#pause !== undefined) return
+      try {
+        slot = this.#start()
+      } catch (error) {
+        if (!couldNotStart(error)) throw error
+        return this.#startLater(error)
+      }
     }
     const task = queue.shift()
     if (task === undefined) return
@@ -108,10 +124,23 @@ export class NodeCompute implements Compute {
     return slot
   }
 
+  #startLater(cause: unknown): void {
+    if (!this.#hasWarned)
+      process.emitWarning(
+        `Background work waits, because no thread can start: ${messageOf(cause)}. Raise the limits of the process if this continues`,
+      )
+    this.#hasWarned = true
+    this.#pause ??= setTimeout(() => {
+      this.#pause = undefined
+      for (let count = 0; count < this.#size; count++) this.#next()
+    }, RESTART_MS)
+  }
+
   #replied(slot: WorkerSlot, reply: ComputeReply): void {
     const task = slot.task
     if (this.#closed || task === undefined || task.request.id !== reply.id) return
     if (reply.kind === 'progress') return task.progress?.(reply.fraction)
+    this.#hasWarned = false
     slot.task = undefined
     slot.worker.unref()
     clearTimeout(slot.timer)
@@ -144,6 +173,11 @@ export class NodeCompute implements Compute {
     const task = slot.task
     slot.task = undefined
     clearTimeout(slot.timer)
+    if (task !== undefined && couldNotStart(error)) {
+      this.#queueOf(task.isSerial).unshift(task)
+      this.#startLater(error)
+      return this.#next()
+    }
     this.#next()
     task?.done(asError(error), undefined)
   }

@@ -1,6 +1,6 @@
 import { closeSync, openSync, readFileSync } from 'node:fs'
 import { devNull } from 'node:os'
-import { systemCode } from './disk/disk-error.ts'
+import { messageOf, systemCode } from './disk/disk-error.ts'
 
 /**
  * The number of spare descriptors that a node keeps for files, so that it can still write when
@@ -35,6 +35,15 @@ function refillLater(): void {
 export function lacksDescriptors(cause: unknown): boolean {
   const code = systemCode(cause)
   return code === 'EMFILE' || code === 'ENFILE'
+}
+
+/**
+ * Whether a worker has ended before its first work, because the process lacked a thread, memory or
+ * descriptors. A later one may start. Node reports an unreadable package.json as an invalid one.
+ */
+export function couldNotStart(cause: unknown): boolean {
+  if (systemCode(cause) === 'ERR_WORKER_INIT_FAILED') return true
+  return lacksDescriptors(cause) || /too many open files|file table overflow/.test(messageOf(cause))
 }
 
 /**

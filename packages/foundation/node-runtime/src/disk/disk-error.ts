@@ -14,9 +14,20 @@ export function diskError(cause: unknown, path: string, action: string): DiskErr
  */
 export function systemCode(cause: unknown): string | undefined {
   if (typeof cause !== 'object' || cause === null) return undefined
-  if ('code' in cause && typeof cause.code === 'string') return cause.code
-  return undefined
+  if (!('code' in cause) || typeof cause.code !== 'string') return undefined
+  if (cause.code !== '') return cause.code
+  return SHORTAGES.find(([text]) => text.test(messageOf(cause)))?.[1]
 }
+
+/**
+ * `rmSync` reports these only in the words of glibc or musl, with an empty code
+ * (findings/node-rm-sync-empty-code.sh).
+ */
+const SHORTAGES: readonly (readonly [RegExp, string])[] = [
+  [/Too many open files in system/, 'ENFILE'],
+  [/Too many open files|No file descriptors available/, 'EMFILE'],
+  [/Cannot allocate memory|Out of memory/, 'ENOMEM'],
+]
 
 const sentences: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',

@@ -3,7 +3,7 @@ import { Worker } from 'node:worker_threads'
 import { DiskError } from '@samsa/ports'
 import type { CallsOutcome, DiskCall, File } from '@samsa/ports'
 
-import { lacksDescriptors, releaseSpareDescriptor } from '../descriptors.ts'
+import { couldNotStart, lacksDescriptors, releaseSpareDescriptor } from '../descriptors.ts'
 import { performance, setImmediate } from '../real-timers.ts'
 import { messageOf } from './disk-error.ts'
 import type { DiskWatch, WatchedThread } from './disk-watch.ts'
@@ -72,8 +72,8 @@ export class DiskThread implements WatchedThread {
     const died = (cause: unknown): void => {
       if (this.#worker !== worker) return
       this.#worker = undefined
-      // Which calls it has made is unknown.
-      this.#failed('EIO', cause)
+      // If it has started, it is unknown which calls it has made.
+      this.#failed(couldNotStart(cause) ? 'EAGAIN' : 'EIO', cause)
     }
     worker
       .on('message', (outcome: SentOutcome) => this.#responded(outcome))
@@ -134,10 +134,8 @@ export class DiskThread implements WatchedThread {
 
   #failed(code: string, cause: unknown): void {
     const { path = '' } = this.#running?.calls[0] ?? {}
-    // A thread that lacks descriptors for its own event loop has made no call.
-    const hasNotBegun = Object(cause).code === 'ERR_WORKER_INIT_FAILED'
     const message = `the thread for ${path} failed: ${messageOf(cause)}`
-    this.#finish({ count: 0, error: new DiskError(hasNotBegun ? 'EAGAIN' : code, path, message) })
+    this.#finish({ count: 0, error: new DiskError(code, path, message) })
   }
 
   #finish(outcome: CallsOutcome): void {

@@ -234,6 +234,12 @@ describe('snapshots', () => {
     }
     node.cleanSnapshots(at(110))
     assert.deepEqual(offsets(), [4, 5])
+    disk.volume.fault = (action) => (action === 'open' ? 'EMFILE' : undefined)
+    node.cleanSnapshots(at(111))
+    assert.deepEqual(offsets(), [4, 5], 'a lack of descriptors only postpones it')
+    disk.volume.fault = (action) => (action === 'open' ? 'EIO' : undefined)
+    assert.throws(() => node.cleanSnapshots(at(111)), { code: 'EIO' })
+    disk.volume.fault = undefined
     node.cleanSnapshots(at(111))
     assert.deepEqual(offsets(), [5])
     node.cleanSnapshots(at(1000))

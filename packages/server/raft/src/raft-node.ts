@@ -1,3 +1,4 @@
+import { DiskError, isPassing } from '@samsa/ports'
 import type { ControlRecordInput } from '@samsa/protocol'
 import { assert } from '@samsa/stdx'
 import type {
@@ -372,14 +373,22 @@ export class RaftNode {
         .all()
         .reduce((sum, id) => sum + snapshots.sizeBytes(id), log.sizeBytes())
       const tooLarge = snapshotPolicy.retentionBytes >= 0 && total > snapshotPolicy.retentionBytes
-      const { retentionMs } = snapshotPolicy
-      const isRetained =
-        !tooLarge &&
-        (retentionMs < 0 ||
-          now.wallMs - snapshots.open(oldest).lastContainedLogTimestampMs <= retentionMs)
-      if (isRetained) return
+      if (!tooLarge && !this.#isExpired(oldest, now)) return
       log.deleteBefore(next)
       snapshots.delete(oldest)
+    }
+  }
+
+  /** False if a passing fault hides its age, since the next snapshot brings another attempt. */
+  #isExpired(id: OffsetAndEpoch, now: Moment): boolean {
+    const { snapshots, snapshotPolicy } = this.#replica.options
+    const { retentionMs } = snapshotPolicy
+    if (retentionMs < 0) return false
+    try {
+      return now.wallMs - snapshots.open(id).lastContainedLogTimestampMs > retentionMs
+    } catch (error) {
+      if (error instanceof DiskError && isPassing(error)) return false
+      throw error
     }
   }
 

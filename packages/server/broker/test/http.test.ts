@@ -3,6 +3,7 @@ import { test } from 'node:test'
 import { sleep } from '@samsa/ports'
 import type { World } from '@samsa/ports'
 import { createTopic, simCluster } from './sim-cluster.ts'
+import { simNodes } from './sim-nodes.ts'
 
 /** The bytes that the endpoint sends until it closes the connection or `untilMs` have passed. */
 async function exchange(
@@ -102,3 +103,16 @@ function extractBody(text: string): string {
     at = lineEnd + 2 + length + 2
   }
 }
+
+test('the next connection loads the HTTP server if that has failed', async () => {
+  let loads = 0
+  const loadingHttp = (): void => assert(++loads > 1, 'too many open files')
+  const options = { hostOf: () => 'broker', httpPort: 8080, loadingHttp }
+  const nodes = simNodes(1, { 1: 'broker,controller' }, options)
+  await nodes.ready()
+  await nodes.client(async (_connect, world) => {
+    const probe = () => exchange(world, ['GET /health/live HTTP/1.1\r\n\r\n'], 1000)
+    assert.equal((await probe()).text, '')
+    assert.match((await probe()).text, /^HTTP\/1.1 200/)
+  })
+})

@@ -24,6 +24,8 @@ export interface SimNodesOptions {
   readonly hostOf?: (nodeId: number) => string
   /** The port of `/metrics` and `/health`; absent: they are not served. */
   readonly httpPort?: number
+  /** Called when a node loads its HTTP server, which fails if this throws. */
+  readonly loadingHttp?: () => void
   /** The simulator has no heap of its own. */
   readonly heapOf?: (nodeId: number) => Heap
   /** Returns the text of a file that the configuration names. */
@@ -131,7 +133,14 @@ export function simNodes(
         newClusterId: CLUSTER_ID,
         hostName: hostOf(id),
         ...(httpPort !== undefined && {
-          http: { host: hostOf(id), port: httpPort, createServer: createMetricsServer },
+          http: {
+            host: hostOf(id),
+            port: httpPort,
+            createServer: (given) => {
+              options.loadingHttp?.()
+              return createMetricsServer(given)
+            },
+          },
         }),
         hooks: options.hooksOf?.(id) ?? {},
         ...(failed && { onFatal: failed }),

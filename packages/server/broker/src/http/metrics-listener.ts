@@ -74,6 +74,8 @@ export class MetricsListener {
     }
     this.#loading ??= this.#load()
     this.#loading.then(replay).catch((error: unknown) => {
+      // The cause may be a passing lack of descriptors.
+      if (this.#server === undefined) this.#loading = undefined
       this.#options.logger.error('The HTTP server could not be loaded', { error })
       connection.destroy()
     })

@@ -36,6 +36,16 @@ describe('log store', () => {
     )
   })
 
+  test('a flood of writes that lack a descriptor is no flood of warnings', () => {
+    const world = new StoreWorld(['/a'])
+    const log = world.create('words', 0, TOPIC_ID)
+    append(world, log, 'kept')
+    world.volume.fault = (action) => (action === 'open' ? 'EMFILE' : undefined)
+    for (let count = 0; count < 1000; count++) log.roll(0)
+    const warnings = world.logger.lines.filter((line) => line.includes('too few file descriptors'))
+    assert.equal(warnings.length, 100)
+  })
+
   test('recovers after a kill and reports its progress', () => {
     const world = new StoreWorld(['/a'])
     for (let partition = 0; partition < 10; partition++)

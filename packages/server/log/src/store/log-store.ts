@@ -1,4 +1,4 @@
-import { DiskError, incomplete, isPassing } from '@samsa/ports'
+import { DiskError, incomplete, isPassing, throttledLogger } from '@samsa/ports'
 import type { Logger } from '@samsa/ports'
 import { Rejection, ZERO_UUID } from '@samsa/protocol'
 import { StoreCompaction } from '../cleaning/store-compaction.ts'
@@ -54,6 +54,8 @@ class DirectoryLogStore implements LogStore {
   loaded = false
   readonly #options: LogStoreOptions
   readonly #logger: Logger
+  /** Each rejected write would have a line. */
+  readonly #faultLogger: Logger
   readonly #context: LogContext
   readonly #current = new Map<string, StoredLog>()
   readonly #future = new Map<string, StoredLog>()
@@ -76,6 +78,7 @@ class DirectoryLogStore implements LogStore {
     const disk = sparingDisk(options.world.disk, openFiles)
     this.#options = options
     this.#logger = options.logging.logger('kafka.log.LogManager')
+    this.#faultLogger = throttledLogger(this.#logger, clock)
     const fail = (directory: LogDirectory, error: DiskError): void => this.#fail(directory, error)
     const queueOf = (path: string): DirectoryQueue => options.queues?.of(path) ?? NO_QUEUE
     this.directories = options.directories.map(
@@ -502,7 +505,7 @@ class DirectoryLogStore implements LogStore {
       reason: error.message,
     }
     if (isPassing(error)) {
-      return this.#logger.warn(
+      return this.#faultLogger.warn(
         'The system rejected an operation: the process has too few file descriptors or too little memory. Raise its limits if this continues',
         fields,
       )

@@ -44,7 +44,7 @@ export const NOT_ON_KAFKA: Exclusions = {
   "it tests a function that only Samsa's nodes have": `
     copy-random-* self-healing gateway-tls serializers validators field-encryption registry-guide prometheus traces client-telemetry streams-custom-assignor tiered-small-disk
     incident-shared-machine link-failover link-services ledger*
-    incident-killed-broker incident-frozen-broker
+    incident-killed-broker incident-frozen-broker chaos-descriptors
     incident-one-sided-refusal incident-failing-store incident-full-disk incident-heap-*
   `,
   "it measures the time or memory of Samsa's processes":

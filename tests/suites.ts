@@ -15,7 +15,7 @@ import { streamingSqlGuide } from './ecosystem/streaming-sql/guide.ts'
 import { apacheTests } from './conformance/apache-tests/index.ts'
 import { consolePageSuites } from './e2e/console-page/index.ts'
 import { cdcSuites } from './ecosystem/cdc/index.ts'
-import { chaos, chaosSmoke } from './chaos/cluster/index.ts'
+import { chaos, chaosDescriptors, chaosSmoke } from './chaos/cluster/index.ts'
 import { clusterSoak } from './chaos/cluster-soak/index.ts'
 import { incidentSuites } from './chaos/incidents/index.ts'
 import { client } from './ecosystem/client/client.ts'
@@ -172,6 +172,7 @@ export const suites: readonly Suite[] = [
   upgrade,
   chaosSmoke,
   chaos,
+  chaosDescriptors,
   clusterSoak,
   ...incidentSuites,
   ...librdkafkaTests,

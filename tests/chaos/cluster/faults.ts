@@ -1,7 +1,7 @@
 // Each fault breaks something, waits, and repairs it as an operator would.
 import { mkdirSync, readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
-import { mustRun, sleep } from '../../harness/children.ts'
+import { mustRun, run, sleep } from '../../harness/children.ts'
 import type { Cluster } from '../../harness/cluster.ts'
 import { eventually } from '../../harness/eventually.ts'
 import { Link } from '../../harness/link.ts'
@@ -196,6 +196,30 @@ async function deleteAllDirectories({ cluster, victim }: Round): Promise<void> {
   })
 }
 
+/**
+ * For moments of some lengths, the victim can open no file and no connection. It must continue by
+ * itself. It is restarted only if it has exited, or has taken a directory offline.
+ */
+async function noDescriptors({ cluster, victim, durationMs, pick }: Round): Promise<void> {
+  const prlimit = (...args: string[]) => run('prlimit', ['--pid', `${victim.pid}`, ...args])
+  const usual = (await prlimit('--nofile', '--output=SOFT', '--noheadings')).stdout.trim()
+  for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
+    await prlimit('--nofile=3:')
+    await sleep(pick([5, 50, 300, 2000]))
+    await prlimit(`--nofile=${usual}:`)
+    await sleep(pick([5, 50, 300]))
+  }
+  await eventually(`node ${victim.id} has all its directories`, async () => {
+    if (victim.running) {
+      const described = await cluster.admin.describeLogDirs([victim.id], { timeoutMs: 2000 })
+      if (described.one(victim.id).every(({ error }) => error === undefined)) return undefined
+      await victim.stop()
+    }
+    await victim.start()
+    return undefined
+  })
+}
+
 export const faults: Readonly<Record<string, Fault>> = {
   kill,
   'kill-two': killed(({ victim, peer }) => [victim, peer]),
@@ -215,6 +239,7 @@ export const faults: Readonly<Record<string, Fault>> = {
   ]),
   'delay-and-loss': delayAndLose,
   'full-disk': fullDisk,
+  'no-descriptors': noDescriptors,
   'deleted-log-directory': deleteLogDirectory,
   'deleted-all-directories': deleteAllDirectories,
 }

@@ -3,9 +3,11 @@ import { createHash, randomInt } from 'node:crypto'
 import { debianProgram } from '../../harness/artifacts.ts'
 import { Cluster } from '../../harness/cluster.ts'
 import type { Member } from '../../harness/cluster.ts'
+import type { Settings } from '../../harness/nodes.ts'
 import type { Suite, Transcript } from '../../harness/suite.ts'
 import { CLIENTS, buildCommand } from '../../harness/load/load-client.ts'
 import { Load } from '../../harness/load/load.ts'
+import { CHURN_SETTINGS, FileChurn } from './file-churn.ts'
 import { faults, metadataDir, mountDisks } from './faults.ts'
 import type { Round } from './faults.ts'
 import { createHosts } from './network.ts'
@@ -37,8 +39,8 @@ function picker(seed: string): Round['pick'] {
   }
 }
 
-async function prepare(members: readonly Member[]): Promise<Cluster> {
-  const cluster = await Cluster.prepare(members, { settings, logDirs: 2 })
+async function prepare(members: readonly Member[], more: Settings = {}): Promise<Cluster> {
+  const cluster = await Cluster.prepare(members, { settings: { ...settings, ...more }, logDirs: 2 })
   for (const node of cluster.nodes) node.configure({ 'metadata.log.dir': metadataDir(node) })
   return cluster
 }
@@ -72,7 +74,6 @@ async function runRounds(
       throw new Error(`${round}: ${String(error)}`, { cause: error })
     }
   }
-  await load.verify()
 }
 
 export const chaos: Suite = {
@@ -93,6 +94,7 @@ export const chaos: Suite = {
     using load = await Load.start(cluster, log)
     const rounds = Array.from({ length }, (_each, round) => names[round % names.length] ?? '')
     await runRounds(cluster, load, log, rounds, DURATIONS_S)
+    await load.verify()
   },
 }
 
@@ -107,5 +109,35 @@ export const chaosSmoke: Suite = {
     await cluster.start()
     using load = await Load.start(cluster, log, ['samsa'])
     await runRounds(cluster, load, log, ['kill', 'suspend', 'deleted-log-directory'], [1])
+    await load.verify()
+  },
+}
+
+/** What docs/operate/production.md allows after a lack of descriptors. */
+const EXPECTED_ERROR = /fatal error.*metadata|is incomplete: .*EMFILE/
+
+export const chaosDescriptors: Suite = {
+  name: 'chaos-descriptors',
+  title: 'Nodes run out of file descriptors while they roll, clean, move, create and delete logs',
+  ownNode: true,
+  async run({ target, log, nightly }) {
+    await using cluster = await prepare([{ target }, { target }, { target }], CHURN_SETTINGS)
+    await cluster.start()
+    using load = await Load.start(cluster, log, ['samsa'])
+    await using churn = await FileChurn.start(cluster)
+    const length = Number(process.env['CHAOS_ROUNDS'] ?? (nightly ? 40 : 10))
+    const rounds = Array.from({ length }, () => 'no-descriptors')
+    // A start finds what a fault has left on the disk.
+    await runRounds(cluster, load, log, [...rounds, 'kill-all'], [1, 2, 5])
+    await churn.verify(log)
+    await load.verify()
+    const lines = cluster.nodes.flatMap((node) => node.output().split('\n'))
+    const errors = lines.filter((line) => / ERROR |^\w*Error/.test(line))
+    log.equal(
+      'the errors of the nodes',
+      errors.filter((line) => !EXPECTED_ERROR.test(line)),
+      [],
+    )
+    if (errors.length > 0) log.note(`the nodes have logged:\n${errors.join('\n')}`)
   },
 }

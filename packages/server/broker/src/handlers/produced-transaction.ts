@@ -79,22 +79,20 @@ export type VerdictOf = (
 ) => VerificationGuard | number | undefined
 
 /**
- * While the coordinator was asked, this broker may have become the leader of a partition, or moved
- * its log. Such a log would reject the batch with INVALID_TXN_STATE, which ends the transaction.
- * It gets an error after which the producer sends it again.
+ * While the coordinator was asked, this broker may have become the leader of another partition.
+ * That is not part of the transaction yet, so the producer must send its batch again.
  */
 export function verdictsFor(
   { batches, shed }: TransactionalBatches,
   verified: Verdicts,
 ): VerdictOf {
-  const askedLogs = new Set(batches.map(({ log }) => log))
+  const asked = new Set(batches.map(({ partition }) => partition))
   return (partition, records) => {
     if (shed.includes(partition)) return PRODUCER_SHED.errorCode
-    const log = partition.leaderLog(-1)
+    if (asked.has(partition) || typeof partition.leaderLog(-1) === 'number')
+      return verified.get(partition)
     const { producerId, isTransactional } = readProducer(records)
-    const isNew = typeof log === 'object' && !askedLogs.has(log)
-    if (isNew && isTransactional && producerId > NO_PRODUCER_ID) return code.NOT_LEADER_OR_FOLLOWER
-    return verified.get(partition)
+    return isTransactional && producerId > NO_PRODUCER_ID ? code.NOT_LEADER_OR_FOLLOWER : undefined
   }
 }
 

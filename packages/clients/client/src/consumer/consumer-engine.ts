@@ -369,6 +369,7 @@ export class ConsumerEngine {
       const taken = this.fetcher.take(limit, maxPartitions, advance)
       if (taken.length > 0) {
         this.#idleSinceMs = this.#lastPollAtMs
+        this.#stalls.gotRecords(this.#lastPollAtMs)
         for (const fetched of taken) this.meters.records += fetched.count
         return taken
       }

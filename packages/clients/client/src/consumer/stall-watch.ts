@@ -4,27 +4,36 @@ import type { Warn } from './consumer-warnings.ts'
 
 const FIRST_MS = 10_000
 const AGAIN_MS = 60_000
+const LOOK_MS = 1000
 
 /** Warns if a consumer has waited for something other than new records for a long time. */
 export class StallWatch {
-  readonly #clock: Clock
+  readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #waitsFor: () => readonly string[]
   readonly #warn: Warn
   #stalledSinceMs: number | undefined
   #nextAtMs = 0
   #lookAtMs = 0
 
-  constructor(clock: Clock, waitsFor: () => readonly string[], warn: Warn) {
+  constructor(clock: Pick<Clock, 'monotonicMs'>, waitsFor: () => readonly string[], warn: Warn) {
     this.#clock = clock
     this.#waitsFor = waitsFor
     this.#warn = warn
+  }
+
+  /**
+   * Must be called when a poll returns records. A consumer whose polls have not waited for a while
+   * is not stalled, whatever it waited for at the last look.
+   */
+  gotRecords(nowMs: number): void {
+    if (nowMs > this.#lookAtMs + LOOK_MS) this.#stalledSinceMs = undefined
   }
 
   /** Must be called while a poll waits. */
   check(): void {
     const nowMs = this.#clock.monotonicMs()
     if (nowMs < this.#lookAtMs) return
-    this.#lookAtMs = nowMs + 1000
+    this.#lookAtMs = nowMs + LOOK_MS
     // A group may have more members than partitions.
     const waitsFor = this.#waitsFor().filter((wait) => wait !== NO_PARTITIONS)
     if (waitsFor.length === 0) {

@@ -10,9 +10,11 @@ import type { Roles, SimNodes } from '../../../packages/server/broker/test/sim-n
 
 export const TOPIC = 'events'
 export const PARTITIONS = [0, 1, 2]
+export const LOG_DIRS = ['/data/a', '/data/b']
 const PAUSE_MS = 500
 
 const CONFIG = {
+  'log.dirs': LOG_DIRS.join(),
   'default.replication.factor': '3',
   'min.insync.replicas': '2',
   'offsets.topic.num.partitions': '3',

@@ -1,10 +1,10 @@
 // `time-limit.ts` bounds one step for one row. This bounds all that a record causes, also through
 // joins and windows, and stops a function of a user that does not return (ADR 0083).
-import { runWithin, threadCpuMs } from '@samsa/node-runtime'
+import { threadCpuMs } from '@samsa/node-runtime'
 import { inMicrotask } from '@samsa/stdx'
 import type { Supervisor } from '@samsa/streams'
 import { LimitError } from './sql-error.ts'
-import { costlyWork, endStep, spend, timeLimitMs } from './time-limit.ts'
+import { costlyWork, endStep, spend, timeLimitMs, withWatchdog } from './time-limit.ts'
 
 /** A run of costly records ends after this much CPU time. */
 const RUN_CPU_MS = 10
@@ -117,7 +117,7 @@ function watched<Result>(work: () => Result): Result {
   const timeoutMs = WATCHDOG_FACTOR * timeLimitMs()
   isWatched = true
   try {
-    const finished = runWithin(timeoutMs, work)
+    const finished = withWatchdog(timeoutMs, work)
     if (finished !== undefined) return finished.result
   } finally {
     isWatched = false

@@ -1,7 +1,7 @@
 // All queries of a server share a thread, and a short statement can ask for any amount of work.
 // So planning a statement, and each step for one row, has a limit on its CPU time. Unlike the time
 // on the clock, that does not grow on a busy machine.
-import { runWithin, threadCpuMs } from '@samsa/node-runtime'
+import { NoTimerError, runWithin, threadCpuMs } from '@samsa/node-runtime'
 import { LimitError } from './sql-error.ts'
 
 let maxCpuMs = 1000
@@ -82,13 +82,25 @@ export function spend(work: number): void {
   current.uncheckedWork = 0
 }
 
+/** As `runWithin`. Without a timer the query fails, since any other error would become a NULL. */
+export function withWatchdog<Result>(
+  timeoutMs: number,
+  work: () => Result,
+): { readonly result: Result } | undefined {
+  try {
+    return runWithin(timeoutMs, work)
+  } catch (error) {
+    throw error instanceof NoTimerError ? new LimitError(error.message) : error
+  }
+}
+
 /** For one operation that may take long. It may be stopped, and started again. */
 export function spendOn<Result>(work: number, operation: () => Result): Result {
   spend(work)
   if (!current.isRunning || work < WATCHED_WORK) return operation()
   // The watchdog goes by the clock, so it can stop an operation that has had little of the CPU.
   for (let timeoutMs = Math.ceil(maxCpuMs / 4); ; timeoutMs *= 2) {
-    const finished = runWithin(timeoutMs, operation)
+    const finished = withWatchdog(timeoutMs, operation)
     if (finished !== undefined) return finished.result
     spend(work)
   }

@@ -107,6 +107,21 @@ test('a removal that lacks descriptors has a passing fault', onLinux, () => {
   assert.equal(stdout.trim(), 'EMFILE', stderr)
 })
 
+const TIMED = `
+import { closeSync, openSync } from 'node:fs'
+const { runWithin } = await import(new URL('time-limit.ts', process.env.SOURCES))
+const attempt = () => { try { return runWithin(1000, () => 'done').result } catch (error) { return error.name } }
+const held = []
+try { for (;;) held.push(openSync('/dev/null')) } catch {}
+const outcomes = new Set(held.map((descriptor) => (closeSync(descriptor), attempt())))
+console.log([...outcomes].join())
+`
+
+test('work with a time limit begins only if its timer can start', onLinux, () => {
+  const { stdout, stderr } = runWithFewDescriptors(TIMED)
+  assert.equal(stdout.trim(), 'NoTimerError,done', stderr)
+})
+
 test(
   'a process without free descriptors can still write and flush, and refuses connections before that',
   onLinux,

@@ -60,6 +60,19 @@ export function withSpareDescriptors<Result>(call: () => Result): Result {
   }
 }
 
+/** Whether so many descriptors are free now. Another thread may still take them. */
+export function hasFreeDescriptors(count: number): boolean {
+  const opened: number[] = []
+  try {
+    while (opened.length < count) opened.push(openSync(devNull, 'r'))
+    return true
+  } catch (cause) {
+    return !lacksDescriptors(cause)
+  } finally {
+    for (const descriptor of opened) closeSync(descriptor)
+  }
+}
+
 /** False if there is none. */
 export function releaseSpareDescriptor(): boolean {
   const spare = spares.pop()

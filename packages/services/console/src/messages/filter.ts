@@ -1,9 +1,9 @@
 // Filters in the Common Expression Language (cel.dev). An expression cannot reach anything but its
 // record.
-import { createContext, Script } from 'node:vm'
 import { Environment } from '@marcbachmann/cel-js'
 import type { ASTNode, ParseResult } from '@marcbachmann/cel-js'
 import { rejectWith } from '@samsa/http'
+import { runWithin } from '@samsa/node-runtime'
 import { messageOf } from '@samsa/stdx'
 import type { SearchEvent } from '../api/api.ts'
 import { compareDecimalsIn, registerNumbers, withExactLiterals } from './filter-numbers.ts'
@@ -28,9 +28,6 @@ const environment = new Environment({
   .registerVariable('timestamp', 'int')
 registerNumbers(environment)
 registerStrings(environment)
-
-const context = createContext()
-const callWork = new Script('work()')
 
 export class Filter {
   errors: SearchEvent['filterErrors'] = null
@@ -102,16 +99,13 @@ function isNode(part: unknown): part is ASTNode {
   return typeof part === 'object' && part !== null && 'op' in part
 }
 
-/** `vm` serves only as a timer that can interrupt a loop or a regular expression. */
+/** The timer can interrupt a loop or a regular expression. */
 function withTimeLimit<T>(work: () => T): T {
   const before = process.threadCpuUsage()
   // Time in which the thread did not run does not count.
   while (process.threadCpuUsage(before).user / 1000 < LIMIT_MS * 0.9) {
-    try {
-      return callWork.runInContext(Object.assign(context, { work }), { timeout: LIMIT_MS })
-    } catch (error) {
-      if (Object(error).code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error
-    }
+    const finished = runWithin(LIMIT_MS, work)
+    if (finished !== undefined) return finished.result
   }
   return rejectWith(400, 'The filter takes too long. Simplify its patterns or loops.')
 }

@@ -1,6 +1,7 @@
 import type { AppendOptions } from '@samsa/log'
 import { ProtocolError } from '@samsa/protocol'
 import type { BatchOptions } from '@samsa/protocol'
+import { throttledLogger } from '@samsa/ports'
 import type { Clock, Logger, Timer } from '@samsa/ports'
 import type { AppendEffect, CoordinatorEffect } from '@samsa/coordinator'
 import type { ReplyTurn } from '@samsa/wire'
@@ -54,6 +55,8 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
   readonly #shard: Shard
   readonly #timers: ShardTimers
   readonly #batches: RecordBatches<Record>
+  /** Each request of a client may fail in the same way. */
+  readonly #writeLogger: Logger
   #state: ShardState = 'loading'
   #loader: ShardLoader<Record> | undefined
   /** The end of the log after the last record of this shard. */
@@ -66,6 +69,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
     this.leaderEpoch = partition.leaderEpoch
     this.#options = options
     this.#shard = options.shard
+    this.#writeLogger = throttledLogger(options.logger, options.clock)
     this.#batches = new RecordBatches(options.format, options.batches)
     this.#timers = new ShardTimers(options.clock, (key) =>
       options.turn.run(() => this.#put((shard, nowMs) => shard.wake(nowMs, key))),
@@ -267,8 +271,7 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
       if (!(error instanceof ProtocolError)) throw error
       // A string from a client is too long for a record. This must not stop the node, since a timer
       // may have caused the write.
-      const { subject, logger } = this.#options
-      logger.warn(`cannot write records of ${subject}`, {
+      this.#writeLogger.warn(`cannot write records of ${this.#options.subject}`, {
         partition: this.partition.name,
         error: error.message,
       })
@@ -283,8 +286,10 @@ export class HostedShard<Record, Outside, Shard extends CoordinatorShard<Record,
       this.#writtenOffset = outcome.lastOffset + 1
       return 0
     }
-    const { subject, logger } = this.#options
-    logger.warn(`cannot write records of ${subject}`, { partition: name, error: outcome.reason })
+    this.#writeLogger.warn(`cannot write records of ${this.#options.subject}`, {
+      partition: name,
+      error: outcome.reason,
+    })
     return outcome.errorCode
   }
 

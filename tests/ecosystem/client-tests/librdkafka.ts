@@ -24,6 +24,12 @@ export const testsDirOf = (sources: string): string =>
 /** The tests wait most of the time. */
 const PARALLEL_TESTS = 5
 /**
+ * These have races of their own (tests/README.md). If one fails beside the others it runs again
+ * alone, as it would for the comparison with Apache Kafka.
+ */
+const FRAGILE = ['0115', '0118', '0119']
+const FRAGILE_REPEATS = 2
+/**
  * The tests of each kind of cluster. 0045 has parts for both. librdkafka-secured.ts has those for
  * TLS and SASL.
  */
@@ -166,6 +172,10 @@ async function runScenario(
       results.push(await runTest(testsDirOf(sourcesOf(protocol)), name, flags, env))
   }
   await Promise.all(Array.from({ length: PARALLEL_TESTS }, work))
+  for (const name of Array.from({ length: FRAGILE_REPEATS }, () => FRAGILE).flat()) {
+    const at = results.findIndex((result) => result.name === name && result.outcome === 'failed')
+    if (at >= 0) results[at] = await runTest(testsDirOf(sourcesOf(protocol)), name, flags, env)
+  }
   await cluster.inSync()
   return results
 }

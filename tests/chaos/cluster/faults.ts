@@ -1,4 +1,5 @@
 // Each fault breaks something, waits, and repairs it as an operator would.
+import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, readFileSync, rmSync, statfsSync } from 'node:fs'
 import { join } from 'node:path'
 import { mustRun, run, sleep } from '../../harness/children.ts'
@@ -196,19 +197,27 @@ async function deleteAllDirectories({ cluster, victim }: Round): Promise<void> {
   })
 }
 
-/**
- * For moments of some lengths, the victim can open no file and no connection. It must continue by
- * itself. It is restarted only if it has exited, or has taken a directory offline.
- */
-async function noDescriptors({ cluster, victim, durationMs, pick }: Round): Promise<void> {
-  const prlimit = (...args: string[]) => run('prlimit', ['--pid', `${victim.pid}`, ...args])
+/** For moments of the lengths that `pick` chooses, a process can open no file and no connection. */
+export async function denyDescriptors(
+  pid: number,
+  durationMs: number,
+  pick: Round['pick'],
+): Promise<void> {
+  // It may exit in between.
+  const prlimit = (...args: string[]) => run('prlimit', ['--pid', `${pid}`, ...args])
   const usual = (await prlimit('--nofile', '--output=SOFT', '--noheadings')).stdout.trim()
+  assert.match(usual, /^\d+$/, 'prlimit tells the limit')
   for (const endMs = performance.now() + durationMs; performance.now() < endMs;) {
     await prlimit('--nofile=3:')
     await sleep(pick([5, 50, 300, 2000]))
     await prlimit(`--nofile=${usual}:`)
     await sleep(pick([5, 50, 300]))
   }
+}
+
+/** The victim is restarted only if it has exited, or has taken a directory offline. */
+async function noDescriptors({ cluster, victim, durationMs, pick }: Round): Promise<void> {
+  await denyDescriptors(victim.pid, durationMs, pick)
   await eventually(`node ${victim.id} has all its directories`, async () => {
     if (victim.running) {
       const described = await cluster.admin.describeLogDirs([victim.id], { timeoutMs: 2000 })

@@ -1,13 +1,13 @@
 // Each fault breaks something, checks that it has had an effect, and repairs it as an operator
 // would.
-import { X509Certificate } from 'node:crypto'
+import { randomInt, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { Kafka } from '@samsa/client'
 import { exited, sleep, start } from '../../harness/children.ts'
 import { eventually } from '../../harness/eventually.ts'
 import type { Transcript } from '../../harness/suite.ts'
-import { fillDisk } from '../cluster/faults.ts'
+import { denyDescriptors, fillDisk } from '../cluster/faults.ts'
 import { HOST, MONTH_S, PLAIN, TLS_PORT } from './platform.ts'
 import type { Platform } from './platform.ts'
 import type { Users } from './users.ts'
@@ -49,6 +49,16 @@ async function fullDisk({ platform, log }: Round): Promise<void> {
     /ENOSPC|no space/i.test(platform.process.output),
     platform.process.output.slice(-2000),
   )
+  await platform.start()
+}
+
+/** Queries and the demo start again by themselves. The node may stop, but not crash. */
+async function noDescriptors({ platform, log, durationMs }: Round): Promise<void> {
+  const { process } = platform
+  await denyDescriptors(process.pid, durationMs + 5000, (all) => all[randomInt(all.length)]!)
+  if (process.isRunning && !process.output.includes('fatal error, stopping the node')) return
+  const code = await process.stop()
+  log.check('a node without descriptors stops in order', code === 1, process.output.slice(-4000))
   await platform.start()
 }
 
@@ -137,9 +147,11 @@ export const lightFaults: Readonly<Record<string, Fault>> = {
   'stalled-disk': (round) => delayDisk(round, STALL_MS, '1', STALL_MS + 1000),
 }
 
+/** These end the process, or parts of it. */
 export const fatalFaults: Readonly<Record<string, Fault>> = {
   kill,
   'full-disk': fullDisk,
+  'no-descriptors': noDescriptors,
   // The node starts with a clock that is behind the times in its logs.
   'kill-and-clock': async (round) => {
     round.platform.setClock(3 * 3600)

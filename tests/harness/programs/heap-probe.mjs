@@ -22,7 +22,13 @@ function measure() {
   globalThis.gc?.()
   const { used_heap_size: heapBytes, external_memory: externalBytes } = getHeapStatistics()
   const bytes = heapBytes + externalBytes - (isWithoutCode ? compiledBytes() : 0)
-  writeFileSync(`${HEAP_PROBE_DIR}/${threadId}.tmp`, `${bytes} ${name}`)
+  try {
+    writeFileSync(`${HEAP_PROBE_DIR}/${threadId}.tmp`, `${bytes} ${name}`)
+  } catch (error) {
+    // A suite may take the descriptors away, and that must not end the node.
+    if (error.code === 'EMFILE') return
+    throw error
+  }
   renameSync(`${HEAP_PROBE_DIR}/${threadId}.tmp`, `${HEAP_PROBE_DIR}/${threadId}`)
   times++
   if (HEAP_PROBE_SNAPSHOTS.split(',').includes(`${times}`))

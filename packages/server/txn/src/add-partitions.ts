@@ -1,7 +1,7 @@
 import { errors } from '@samsa/protocol'
 import type { Result } from '@samsa/coordinator'
 import { has, hasAll } from './partition-set.ts'
-import { write } from './scope.ts'
+import { confirmCoordinator, write } from './scope.ts'
 import type { Scope } from './scope.ts'
 import type { Transaction } from './transaction.ts'
 import { canFollow } from './transaction-state.ts'
@@ -28,7 +28,8 @@ export function addPartitions(scope: Scope, add: AddPartitions): void {
   const isPending = transaction?.pendingState !== undefined
   const problem = isPending ? errors.CONCURRENT_TRANSACTIONS.code : findProblem(transaction, add)
   if (transaction === undefined || problem !== 0) {
-    decision.reply(add.to, problem, asItIs)
+    if (isAhead(add, transaction)) replyIfCoordinator(scope, transaction, add.to, problem)
+    else decision.reply(add.to, problem, asItIs)
   } else if (
     transaction.metadata.state === 'Ongoing' &&
     hasAll(transaction.metadata.partitions, add.topics)
@@ -61,7 +62,8 @@ export function verifyPartitions(
   const transaction = scope.transactions.get(asked.transactionalId)
   const problem = findProblem(transaction, asked)
   if (transaction === undefined || problem !== 0) {
-    scope.decision.reply(to, problem, asItIs)
+    if (isAhead(asked, transaction)) replyIfCoordinator(scope, transaction, to, problem)
+    else scope.decision.reply(to, problem, asItIs)
     return
   }
   const { partitions } = transaction.metadata
@@ -74,7 +76,28 @@ export function verifyPartitions(
       ),
     )
   }
-  scope.decision.reply(to, codes, asItIs)
+  if (hasAll(partitions, asked.topics)) scope.decision.reply(to, codes, asItIs)
+  else replyIfCoordinator(scope, transaction, to, codes)
+}
+
+/** Whether the producer has a later epoch than this coordinator has given to it. */
+function isAhead(
+  { producerId, producerEpoch }: PartitionsOfTransaction,
+  transaction: Transaction | undefined,
+): transaction is Transaction {
+  const metadata = transaction?.metadata
+  return metadata?.producerId === producerId && producerEpoch > metadata.producerEpoch
+}
+
+function replyIfCoordinator<Value>(
+  scope: Scope,
+  transaction: Transaction,
+  to: Result<Value | number>,
+  rejection: Value | number,
+): void {
+  confirmCoordinator(scope, transaction, (later, errorCode) =>
+    later.decision.reply(to, errorCode === 0 ? rejection : errorCode, asItIs),
+  )
 }
 
 function asItIs(errorCode: number): number {

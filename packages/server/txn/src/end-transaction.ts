@@ -1,7 +1,7 @@
 import { errors } from '@samsa/protocol'
 import { complete } from './completion.ts'
 import { takeProducerId } from './effect.ts'
-import { write } from './scope.ts'
+import { confirmCoordinator, write } from './scope.ts'
 import type { Scope } from './scope.ts'
 import { NO_EPOCH, NO_PRODUCER_ID } from './transaction.ts'
 import type { Transaction } from './transaction.ts'
@@ -52,13 +52,13 @@ function endPlain(scope: Scope, end: EndTransaction): void {
   if (transaction === undefined || metadata?.producerId !== end.producerId) {
     reject(scope, end, errors.INVALID_PRODUCER_ID_MAPPING.code)
   } else if (isFenced(metadata.producerEpoch, end)) {
-    reject(scope, end, errors.PRODUCER_FENCED.code)
+    respondFromState(scope, transaction, end, errors.PRODUCER_FENCED.code)
   } else if (isBusy(transaction, end)) {
     reject(scope, end, errors.CONCURRENT_TRANSACTIONS.code)
   } else {
     const verdict = verdictFor(transaction, end, true)
     if (typeof verdict === 'number') {
-      reject(scope, end, verdict)
+      respondFromState(scope, transaction, end, verdict)
       return
     }
     const isEpochFence = transaction.pendingState === 'PrepareEpochFence'
@@ -122,7 +122,7 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
       ? isFenced(metadata.producerEpoch, end)
       : !isEpochInTime(transaction, end, mayBeRetry)
   ) {
-    reject(scope, end, errors.PRODUCER_FENCED.code)
+    respondFromState(scope, transaction, end, errors.PRODUCER_FENCED.code)
   } else {
     const verdict = verdictFor(transaction, end, mayBeRetry)
     if (verdict === 0) {
@@ -132,7 +132,7 @@ function endWithBump(scope: Scope, end: EndTransaction, freshId: FreshId): void 
         producerEpoch: metadata.producerEpoch,
       })
     } else if (typeof verdict === 'number') {
-      reject(scope, end, verdict)
+      respondFromState(scope, transaction, end, verdict)
     } else if (transaction.isEpochExhausted && freshId === undefined) {
       takeProducerId(decision, (later, errorCode, producerId) => {
         if (errorCode === 0) {
@@ -233,6 +233,19 @@ function verdictFor(
     default:
       return errors.UNKNOWN_SERVER_ERROR.code
   }
+}
+
+/** Unless its epoch is over, the producer may have begun a transaction at another coordinator. */
+function respondFromState(
+  scope: Scope,
+  transaction: Transaction,
+  end: EndTransaction,
+  verdict: number,
+): void {
+  const isFinal = end.isFromClient && verdict !== errors.CONCURRENT_TRANSACTIONS.code
+  if (!isFinal || end.producerEpoch < transaction.metadata.producerEpoch)
+    return reject(scope, end, verdict)
+  confirmCoordinator(scope, transaction, (later, error) => reject(later, end, error || verdict))
 }
 
 function reject(scope: Scope, end: EndTransaction, errorCode: number): void {

@@ -5,6 +5,7 @@ import type { TransactionRecord } from './record.ts'
 import type { TimerEvent } from './timers.ts'
 import type { Transaction, TransactionMetadata } from './transaction.ts'
 import type { TransactionSettings } from './transaction-settings.ts'
+import type { TransactionState } from './transaction-state.ts'
 
 /** A transaction whose end is in the log and whose markers are being written. */
 export interface Completion {
@@ -59,4 +60,33 @@ export function write(
     after.done?.({ ...scope, decision }, errorCode)
   }
   scope.decision.persist([record], written, { overdue: respond, timeoutMs: metadata.timeoutMs })
+}
+
+const SETTLED: ReadonlySet<TransactionState> = new Set([
+  'Empty',
+  'Ongoing',
+  'CompleteCommit',
+  'CompleteAbort',
+])
+
+/**
+ * Before a final response that writes nothing, to a producer that may know more than this shard. A
+ * coordinator that was replaced does not learn of it at once, and is still asked. So the state is
+ * written again, which only the real one can commit. Apache Kafka does not do this.
+ */
+export function confirmCoordinator(
+  scope: Scope,
+  { transactionalId, metadata, pendingState, hasFailedEpochFence }: Transaction,
+  respond: (later: Scope, errorCode: number) => void,
+): void {
+  // Otherwise the metadata differs from the log, or a pending record must stay the last one.
+  const isLogged =
+    SETTLED.has(metadata.state) &&
+    pendingState === undefined &&
+    !hasFailedEpochFence &&
+    metadata.producerEpoch >= 0
+  if (!isLogged) return respond(scope, 0)
+  scope.decision.persist([{ transactionalId, metadata }], (decision, errorCode) =>
+    respond({ ...scope, decision }, errorCode),
+  )
 }

@@ -82,7 +82,7 @@ async function run(seed: number, print?: (line: string) => void): Promise<void> 
 
 function startOperator(cluster: DefaultCluster, prng: Prng): void {
   const chosen = someOf(prng, Object.entries(operations), 1, 3)
-  const topics = [TOPIC, COPIES, '__consumer_offsets', '__transaction_state']
+  const topics = [TOPIC, COPIES, '__consumer_offsets', '__transaction_state', '__share_group_state']
   const all = topics.flatMap((topic) => PARTITIONS.map((partition) => ({ topic, partition })))
   const machine = cluster.nodes.simulation.node('operator', async (world) => {
     const [admin, { clock }] = [cluster.kafka(world).admin(), world]
@@ -162,6 +162,21 @@ function startReaders(cluster: DefaultCluster, prng: Prng): void {
         await producer.commitTransaction()
       }
     })
+  cluster.repeat('worker', async (world) => {
+    const consumer = cluster.kafka(world).shareConsumer({ groupId: 'queue' }).subscribe(TOPIC)
+    return async () => {
+      while ([...(await consumer.poll({ timeoutMs: 1000 }))].length === 0);
+    }
+  })
+  cluster.repeat('resetter', async (world) => {
+    const admin = cluster.kafka(world).admin()
+    let offset = 0
+    return async () => {
+      const committed = [{ topic: TOPIC, partition: 0, offset: ++offset }]
+      ;(await admin.alterConsumerGroupOffsets('idle', committed)).all()
+      ;(await admin.describeConsumerGroups(['idle'])).all()
+    }
+  })
   cluster.repeat('dashboard', async (world) => {
     const admin = cluster.kafka(world).admin()
     const partitions = PARTITIONS.map((partition) => ({ topic: TOPIC, partition }))
@@ -172,7 +187,6 @@ function startReaders(cluster: DefaultCluster, prng: Prng): void {
         admin.describeProducers(partitions),
       ])
       for (const outcome of outcomes) outcome.all()
-      await Promise.all([admin.listGroups(), admin.listTransactions()])
     }
   })
 }

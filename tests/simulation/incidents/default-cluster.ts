@@ -19,6 +19,7 @@ const CONFIG = {
   'min.insync.replicas': '2',
   'offsets.topic.num.partitions': '3',
   'transaction.state.log.num.partitions': '3',
+  'share.coordinator.state.topic.num.partitions': '3',
   'group.initial.rebalance.delay.ms': '0',
 }
 

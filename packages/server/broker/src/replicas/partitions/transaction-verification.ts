@@ -145,7 +145,6 @@ export class TransactionVerification {
       return
     }
     const startedMs = clock.monotonicMs()
-    const leaderEpochs = batches.map(({ partition }) => partition.leaderEpoch)
     const topics = new Map(
       Array.from(asked, ([topic, partitions]) => [topic, partitions.map(({ index }) => index)]),
     )
@@ -153,12 +152,10 @@ export class TransactionVerification {
       { transactionalId, producerId, producerEpoch, topics, verifyOnly: support !== 'add' },
       (result) => {
         this.#times.update(Math.round(clock.monotonicMs() - startedMs))
-        // A log that was moved or truncated meanwhile has lost the guard. It would respond with
-        // INVALID_TXN_STATE, which ends the transaction.
-        batches.forEach(({ partition, log }, at) => {
-          const isSame = partition.openedLog === log && partition.leaderEpoch === leaderEpochs[at]
-          if (!isSame) verdicts.set(partition, code.NOT_LEADER_OR_FOLLOWER)
-        })
+        // A log that was moved meanwhile has lost the guard. It would respond with INVALID_TXN_STATE,
+        // which ends the transaction.
+        for (const { partition, log } of batches)
+          if (partition.openedLog !== log) verdicts.set(partition, code.NOT_LEADER_OR_FOLLOWER)
         for (const [topic, partitions] of asked) {
           partitions.forEach((partition, at) => {
             const errorCode = errorAt(result, topic, at)

@@ -215,18 +215,19 @@ export async function denyDescriptors(
   }
 }
 
-/** The victim is restarted only if it has exited, or has taken a directory offline. */
+/**
+ * Samsa must continue by itself, unless it stops or has taken a directory offline. Apache Kafka is
+ * always restarted.
+ */
 async function noDescriptors({ cluster, victim, durationMs, pick }: Round): Promise<void> {
+  const outputBefore = victim.output().length
   await denyDescriptors(victim.pid, durationMs, pick)
-  await eventually(`node ${victim.id} has all its directories`, async () => {
-    if (victim.running) {
-      const described = await cluster.admin.describeLogDirs([victim.id], { timeoutMs: 2000 })
-      if (described.one(victim.id).every(({ error }) => error === undefined)) return undefined
-      await victim.stop()
-    }
-    await victim.start()
-    return undefined
-  })
+  // A call that has failed may be reported a little later.
+  await sleep(1000)
+  const isBroken = /stopping the node|is offline/.test(victim.output().slice(outputBefore))
+  if (victim.target === 'samsa' && !isBroken) return
+  await victim.stop()
+  await victim.start()
 }
 
 export const faults: Readonly<Record<string, Fault>> = {

@@ -9,7 +9,6 @@ const byCode: Readonly<Record<string, string>> = {
   ENETUNREACH: 'there is no route to the network (ENETUNREACH)',
   ETIMEDOUT: 'the host does not respond (ETIMEDOUT)',
   ECONNRESET: 'it reset the connection (ECONNRESET)',
-  EMFILE: 'this process has too many open files (EMFILE); raise ulimit -n',
 }
 
 /** Why a connection has failed, in words for an operator. */

@@ -219,7 +219,7 @@ export async function denyDescriptors(
  * Samsa must continue by itself, unless it stops or has taken a directory offline. Apache Kafka is
  * always restarted.
  */
-async function noDescriptors({ cluster, victim, durationMs, pick }: Round): Promise<void> {
+async function noDescriptors({ victim, durationMs, pick }: Round): Promise<void> {
   const outputBefore = victim.output().length
   await denyDescriptors(victim.pid, durationMs, pick)
   // A call that has failed may be reported a little later.

@@ -117,3 +117,31 @@ test('status() reports a pause, a missing poll and a missing coordinator, with t
     await consumer.close({ timeoutMs: 1000 })
   })
 })
+
+test('two short pauses with only records in between are no stall', async () => {
+  const lines: string[] = []
+  const brokers = new ScriptedBrokers()
+  const logger = simLogging((line) => void lines.push(line)).logger('client')
+  brokers.fetch = ({ offset }) =>
+    offset === 0 ? { highWatermark: 30, records: recordsAt(0, 30) } : undefined
+  await brokers.client(
+    async (kafka, world) => {
+      const consumer = kafka.consumer({ maxPollRecords: 1 })
+      const partitions = [{ topic: 't', partition: 0 }]
+      consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
+      assert.equal((await consumer.poll()).count, 1)
+      for (let pauses = 0; pauses < 2; pauses++) {
+        consumer.pause(partitions)
+        await poll(consumer, 3)
+        consumer.resume(partitions)
+        for (let records = 0; records < 12; records++) {
+          assert.equal((await consumer.poll()).count, 1)
+          await sleep(world.clock, 1000)
+        }
+      }
+      await consumer.close({ timeoutMs: 100 })
+    },
+    { logger },
+  )
+  assert.equal(said(lines, /resume/), false)
+})

@@ -74,6 +74,8 @@ type HostedLedger = HostedShard<string, never, Ledger>
 interface ShardScene extends LedPartition {
   /** Creates a shard for the log, which is not loaded yet. */
   readonly host: () => { readonly hosted: HostedLedger; readonly ledger: Ledger }
+  /** What the shards have logged. */
+  readonly lines: readonly string[]
 }
 
 async function onPartition(
@@ -82,13 +84,15 @@ async function onPartition(
 ): Promise<void> {
   await onLedPartition(flushMessages, async (scene) => {
     const { world, partition, turn } = scene
+    const lines: string[] = []
     await run({
       ...scene,
+      lines,
       host() {
         const ledger = new Ledger()
         const hosted: HostedLedger = new HostedShard(partition, {
           clock: world.clock,
-          logger: simLogging().logger('test'),
+          logger: simLogging((line) => void lines.push(line)).logger('test'),
           turn,
           shard: ledger,
           format: {
@@ -371,6 +375,20 @@ test('a string that is too long for a record is rejected', async () => {
     put('c')
     assert.deepEqual(errors, [code.UNKNOWN_SERVER_ERROR, 0])
     assert.deepEqual(ledger.texts, ['c'])
+  })
+})
+
+test('requests that fail in the same way do not flood the log', async () => {
+  await onPartition(1_000_000, async ({ world, host, fail, lines }) => {
+    const { hosted } = host()
+    hosted.load()
+    await sleep(world.clock, 100)
+    fail('write', 'EMFILE')
+    for (let requests = 0; requests < 200; requests++)
+      for (const text of ['a', 'b'.repeat(LONGEST + 1)])
+        hosted.ask((shard) => shard.put([text], () => {}))
+    const warnings = lines.filter((line) => line.includes('cannot write records of texts'))
+    assert.equal(warnings.length, 100)
   })
 })
 

@@ -383,7 +383,7 @@ test('requests that fail in the same way do not flood the log', async () => {
     const { hosted } = host()
     hosted.load()
     await sleep(world.clock, 100)
-    fail('write', 'EMFILE')
+    fail('write', 'ENOMEM')
     for (let requests = 0; requests < 200; requests++)
       for (const text of ['a', 'b'.repeat(LONGEST + 1)])
         hosted.ask((shard) => shard.put([text], () => {}))

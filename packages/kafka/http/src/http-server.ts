@@ -64,6 +64,8 @@ export class HttpServer {
       this.#turns,
     )
     const { stream } = client
+    // Each pipelined response may wait for the close, and the connection limits their number.
+    stream.setMaxListeners(0)
     this.#clients.set(stream, client)
     if (this.#timer === undefined) this.#sweep()
     stream.once('close', () => {
@@ -171,7 +173,7 @@ function whenOver(response: ServerResponse, stream: Duplex, listener: () => void
     response.off('finish', over)
     listener()
   }
-  stream.setMaxListeners(0).on('close', over)
+  stream.on('close', over)
   response.on('finish', over)
 }
 

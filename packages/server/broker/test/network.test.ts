@@ -33,21 +33,19 @@ interface Talk {
 
 /** Opens a plain connection to a port of the broker. */
 function dial(world: World, port: number): Talk {
-  let received = Buffer.alloc(0)
+  const chunks: Buffer[] = []
   let isClosed = false
   const connection = world.network.connect(
     { host: 'broker', port },
     {
-      data: (chunk) => {
-        received = Buffer.concat([received, Buffer.from(chunk)])
-      },
+      data: (chunk) => void chunks.push(Buffer.from(chunk)),
       closed: () => {
         isClosed = true
       },
     },
   )
   return {
-    received: () => received,
+    received: () => Buffer.concat(chunks),
     isClosed: () => isClosed,
     send: (bytes) => connection.write([Buffer.from(bytes)]),
     wait: (delayMs) => sleep(world.clock, delayMs),
@@ -466,7 +464,8 @@ test('a connection that waits on a removed listener frees no slot', async () => 
   })
 })
 
-test('a client that pipelines scrapes gets responses only as fast as it reads them', async () => {
+test('a client that pipelines scrapes gets responses only as fast as it reads them', async (t) => {
+  const warn = t.mock.method(process, 'emitWarning')
   const cluster = simCluster(17)
   await cluster.ready()
   await cluster.client(async (world) => {
@@ -478,6 +477,7 @@ test('a client that pipelines scrapes gets responses only as fast as it reads th
     assert.equal(talk.received().toString('latin1').split('HTTP/1.1 200').length - 1, count)
     talk.close()
   })
+  assert.equal(warn.mock.callCount(), 0)
 })
 
 test('ApiVersions lists each API once, from Produce on', async () => {

@@ -87,6 +87,20 @@ test('a leader that is killed soon after the active controller is replaced, and 
     assert.match(lines.join('\n'), new RegExp(expected))
 })
 
+test('a former leader that has appended nothing logs no truncation', async () => {
+  const lines: string[] = []
+  const cluster = await settledCluster(5, lines)
+  await cluster.client((connect, { clock }) =>
+    produce(connect(4), 'events', 0, encodeBatch(['a'], clock.nowMs())),
+  )
+  void cluster.node(4).stop()
+  await cluster.simulation.run(2000)
+  void cluster.node(5).stop()
+  await cluster.simulation.run(2000)
+  assert.match(lines.join('\n'), /elected a leader from=5 to=6/)
+  assert.doesNotMatch(lines.join('\n'), /truncat/i)
+})
+
 test('refusals that only the controller sees fence nobody', async () => {
   const lines: string[] = []
   const cluster = await settledCluster(4, lines)

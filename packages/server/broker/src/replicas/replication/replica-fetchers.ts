@@ -171,8 +171,8 @@ export class ReplicaFetchers {
     }
     if (outcome === 'movedToTier') return void this.#restart(partition)
     const place = { partition: partition.name, leaderEpoch, fetchOffset }
-    if (outcome === 'truncated')
-      return logger.info('the log was truncated to where it diverges from the leader', place)
+    // Often only an empty epoch is dropped. The log itself reports the removal of records.
+    if (outcome === 'truncated') return logger.debug('the leader has another epoch', place)
     const ownError = partition.isOffline
       ? 'the log directory of this replica is offline'
       : 'this replica has not appended the records'

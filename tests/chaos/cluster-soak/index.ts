@@ -20,7 +20,7 @@ import { drawPlot, formatTable } from './report.ts'
 import { Sampler } from './sampler.ts'
 import { prepareCluster, removeStrays, RETENTION_MS, shortenTopics, startSecured } from './site.ts'
 import type { Site } from './site.ts'
-import { GAUGES, judge, SAMPLE_EVERY_S } from './verdict.ts'
+import { describeSteal, GAUGES, judge, SAMPLE_EVERY_S } from './verdict.ts'
 import type { Sample } from './verdict.ts'
 import { ALL_WORKLOADS, SESSIONS } from './workloads.ts'
 
@@ -240,7 +240,7 @@ class Soak {
         const detail = `the quarters have ${medians.map(figure).join(', ')}; changed: ${parts}`
         this.#log.check(GAUGES[gauge].title, holds !== false, detail)
       }
-    return formatTable(findings)
+    return `${formatTable(findings)}\n\n${describeSteal(this.#samples, this.#lengthS)}`
   }
 
   /** A session may fail at a fault. One that hangs ends its workload. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { judge, SAMPLE_EVERY_S } from './verdict.ts'
+import { describeSteal, judge, SAMPLE_EVERY_S } from './verdict.ts'
 import type { Gauge, Parts } from './verdict.ts'
 
 const LENGTH_S = 7200
@@ -41,6 +41,14 @@ for (const [name, [holds, valueAt]] of Object.entries(SERIES))
 
 test('a gauge fails if most of its last samples are missing', () => {
   assert.equal(judgeSeries('p99', (share) => (share < 0.85 ? { all: 5 } : {}))?.holds, false)
+})
+
+test('steal time in a minority of the samples is reported', () => {
+  const samples = Array.from({ length: 40 }, (_, atS) => ({
+    atS,
+    gauges: { stolenCpu: { all: atS < 37 ? 0.01 : 1.1 } },
+  }))
+  assert.match(describeSteal(samples, 40), /0 of 10 samples of the second .* 3 of 10 of the last/)
 })
 
 test('the load must not fall', () => {

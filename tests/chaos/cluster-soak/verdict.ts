@@ -63,11 +63,8 @@ export function valueOf({ gauges }: Sample, gauge: Gauge): number | undefined {
 export function judge(samples: readonly Sample[], lengthS: number): Finding[] {
   const quarterS = lengthS / 4
   return (Object.keys(GAUGES) as Gauge[]).map((gauge) => {
-    const quarters = [0, 1, 2, 3].map((quarter) =>
-      samples.filter(
-        (sample) =>
-          Math.floor(sample.atS / quarterS) === quarter && valueOf(sample, gauge) !== undefined,
-      ),
+    const quarters = byQuarter(samples, lengthS).map((own) =>
+      own.filter((sample) => valueOf(sample, gauge) !== undefined),
     )
     const medians = quarters.map((own) =>
       own.length < quarterS / SAMPLE_EVERY_S / 2
@@ -81,6 +78,21 @@ export function judge(samples: readonly Sample[], lengthS: number): Finding[] {
     const holds = rule === 'none' ? undefined : RULES[rule](ratio)
     return { gauge, medians, ratio, holds, changes: largestChanges(second, last) }
   })
+}
+
+/** A median hides a lack of CPU in less than half of the samples, which can still decide the p99. */
+export function describeSteal(samples: readonly Sample[], lengthS: number): string {
+  const [, second, , last] = byQuarter(samples, lengthS).map((own) => {
+    const starved = own.filter((sample) => (valueOf(sample, 'stolenCpu') ?? 0) > 0.25)
+    return `${starved.length} of ${own.length}`
+  })
+  return `The hypervisor withheld over a quarter of a core in ${second} samples of the second quarter, and in ${last} of the last.`
+}
+
+function byQuarter(samples: readonly Sample[], lengthS: number): Sample[][] {
+  return [0, 1, 2, 3].map((quarter) =>
+    samples.filter(({ atS }) => Math.floor((4 * atS) / lengthS) === quarter),
+  )
 }
 
 function largestChanges(before: readonly Parts[], after: readonly Parts[]): Finding['changes'] {

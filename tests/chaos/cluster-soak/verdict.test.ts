@@ -46,9 +46,9 @@ test('a gauge fails if most of its last samples are missing', () => {
 test('steal time in a minority of the samples is reported', () => {
   const samples = Array.from({ length: 40 }, (_, atS) => ({
     atS,
-    gauges: { stolenCpu: { all: atS < 37 ? 0.01 : 1.1 } },
+    gauges: { stolenCpu: { all: atS === 15 || atS >= 37 ? 1.1 : 0.01 } },
   }))
-  assert.match(describeSteal(samples, 40), /0 of 10 samples of the second .* 3 of 10 of the last/)
+  assert.match(describeSteal(samples, 40), /1 of 10 samples of the second .* 3 of 10 of the last/)
 })
 
 test('the load must not fall', () => {

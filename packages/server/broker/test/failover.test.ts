@@ -101,6 +101,20 @@ test('a former leader that has appended nothing logs no truncation', async () =>
   assert.doesNotMatch(lines.join('\n'), /truncat/i)
 })
 
+test('a former leader that loses a record logs the truncation', async () => {
+  const lines: string[] = []
+  const cluster = await settledCluster(6, lines)
+  const { network } = cluster.simulation
+  network.partition(['node4'], ['node1', 'node2', 'node3', 'node5', 'node6'])
+  await cluster.client((connect, { clock }) =>
+    produce(connect(4), 'events', 0, encodeBatch(['a'], clock.nowMs()), 1),
+  )
+  await cluster.simulation.run(15_000)
+  network.heal()
+  await cluster.simulation.run(15_000)
+  assert.match(lines.join('\n'), /node4 INFO .*Truncating .*events-0.* offset=0 logEndOffset=1/)
+})
+
 test('refusals that only the controller sees fence nobody', async () => {
   const lines: string[] = []
   const cluster = await settledCluster(4, lines)

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { describeSteal, judge, SAMPLE_EVERY_S } from './verdict.ts'
-import type { Gauge, Parts } from './verdict.ts'
+import type { Gauge, Parts, Sample } from './verdict.ts'
 
 const LENGTH_S = 7200
 
-/** `partsAt` gets the share of the run that is over, and the number of the sample. */
-function judgeSeries(gauge: Gauge, partsAt: (share: number, index: number) => Parts) {
-  const samples = Array.from({ length: LENGTH_S / SAMPLE_EVERY_S }, (_, index) => {
+/** `gaugesAt` gets the share of the run that is over, and the number of the sample. */
+function samplesOf(gaugesAt: (share: number, index: number) => Sample['gauges']): Sample[] {
+  return Array.from({ length: LENGTH_S / SAMPLE_EVERY_S }, (_, index) => {
     const atS = index * SAMPLE_EVERY_S
-    return { atS, gauges: { [gauge]: partsAt(atS / LENGTH_S, index) } }
+    return { atS, gauges: gaugesAt(atS / LENGTH_S, index) }
   })
+}
+
+function judgeSeries(gauge: Gauge, partsAt: (share: number, index: number) => Parts) {
+  const samples = samplesOf((share, index) => ({ [gauge]: partsAt(share, index) }))
   return judge(samples, LENGTH_S).find((finding) => finding.gauge === gauge)
 }
 
@@ -43,12 +47,30 @@ test('a gauge fails if most of its last samples are missing', () => {
   assert.equal(judgeSeries('p99', (share) => (share < 0.85 ? { all: 5 } : {}))?.holds, false)
 })
 
-test('steal time in a minority of the samples is reported', () => {
-  const samples = Array.from({ length: 40 }, (_, atS) => ({
-    atS,
-    gauges: { stolenCpu: { all: atS === 15 || atS >= 37 ? 1.1 : 0.01 } },
-  }))
-  assert.match(describeSteal(samples, 40), /1 of 10 samples of the second .* 3 of 10 of the last/)
+/** The p99 rises within each quarter. The hypervisor withholds a core from one minute to another. */
+function withSteal(fromMinute: number, toMinute: number, slowdown: number): Sample[] {
+  return samplesOf((share, index) => {
+    const minute = (index * SAMPLE_EVERY_S) / 60
+    const isStarved = minute >= fromMinute && minute < toMinute
+    const p99 = (20 + (minute % 30)) * (share < 0.5 ? 1 : slowdown)
+    return { p99: { all: isStarved ? 2000 : p99 }, stolenCpu: { all: isStarved ? 1.1 : 0.01 } }
+  })
+}
+
+for (const [name, samples, holds] of [
+  ['in the second quarter does not hide a slowdown', withSteal(30, 42, 1.15), false],
+  ['in the last quarter does not feign a slowdown', withSteal(90, 102, 1), true],
+  ['in most of a quarter fails the run', withSteal(30, 46, 1), false],
+] as const)
+  test(`a lack of CPU ${name}`, () => {
+    assert.equal(judge(samples, LENGTH_S).find(({ gauge }) => gauge === 'p99')?.holds, holds)
+  })
+
+test('the samples that lacked CPU are counted', () => {
+  assert.match(
+    describeSteal(withSteal(58, 91, 1), LENGTH_S),
+    /6 of 90 samples of the second .* 3 of 90 of the last.* leaves 81 of each/,
+  )
 })
 
 test('the load must not fall', () => {

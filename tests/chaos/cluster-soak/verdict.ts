@@ -43,7 +43,7 @@ export interface Sample {
 
 export interface Finding {
   readonly gauge: Gauge
-  /** NaN for a quarter in which fewer than half of the samples have a value. */
+  /** NaN for a quarter in which fewer than half of the samples have a value and had their CPU. */
   readonly medians: readonly number[]
   /** The last median divided by the second. */
   readonly ratio: number
@@ -62,8 +62,9 @@ export function valueOf({ gauges }: Sample, gauge: Gauge): number | undefined {
 
 export function judge(samples: readonly Sample[], lengthS: number): Finding[] {
   const quarterS = lengthS / 4
+  const comparable = withoutSteal(samples, lengthS)
   return (Object.keys(GAUGES) as Gauge[]).map((gauge) => {
-    const quarters = byQuarter(samples, lengthS).map((own) =>
+    const quarters = byQuarter(comparable, lengthS).map((own) =>
       own.filter((sample) => valueOf(sample, gauge) !== undefined),
     )
     const medians = quarters.map((own) =>
@@ -80,13 +81,27 @@ export function judge(samples: readonly Sample[], lengthS: number): Finding[] {
   })
 }
 
-/** A median hides a lack of CPU in less than half of the samples, which can still decide the p99. */
+/** Says how many samples {@link judge} has left out. */
 export function describeSteal(samples: readonly Sample[], lengthS: number): string {
-  const [, second, , last] = byQuarter(samples, lengthS).map((own) => {
-    const starved = own.filter((sample) => (valueOf(sample, 'stolenCpu') ?? 0) > 0.25)
-    return `${starved.length} of ${own.length}`
-  })
-  return `The hypervisor withheld over a quarter of a core in ${second} samples of the second quarter, and in ${last} of the last.`
+  const [, second, , last] = byQuarter(samples, lengthS).map(
+    (own) => `${own.filter(lacksCpu).length} of ${own.length}`,
+  )
+  const compared = byQuarter(withoutSteal(samples, lengthS), lengthS)[3]?.length
+  return `The hypervisor withheld over a quarter of a core in ${second} samples of the second quarter, and in ${last} of the last. That leaves ${compared} of each to compare.`
+}
+
+/**
+ * A lack of CPU in the second quarter would hide a slowdown, and one in the last would feign it. The
+ * sample at the same time of the other half goes too, so that both quarters keep the same faults.
+ */
+function withoutSteal(samples: readonly Sample[], lengthS: number): Sample[] {
+  const turnOf = ({ atS }: Sample): number => Math.floor((atS % (lengthS / 2)) / SAMPLE_EVERY_S)
+  const starved = new Set(samples.filter(lacksCpu).map(turnOf))
+  return samples.filter((sample) => !starved.has(turnOf(sample)))
+}
+
+function lacksCpu(sample: Sample): boolean {
+  return (valueOf(sample, 'stolenCpu') ?? 0) > 0.25
 }
 
 function byQuarter(samples: readonly Sample[], lengthS: number): Sample[][] {

@@ -47,19 +47,17 @@ const checks: Step[] = [
   ['simulator', node, ['scripts/sim.ts', '--seed=2', '--except=link', '--except=query-changes']],
 ]
 
-/** These wait for much of their time. */
-const suites: Step[] = [
+/** These wait for much of their time, so two lists run side by side. More would miss deadlines. */
+const withClients: Step[] = [
   ['interop', node, ['tests/main.ts', '--light']],
-  ['real servers', node, ['tests/main.ts', '--target', 'samsa', ...REAL_SERVERS]],
   ['peers', node, ['tests/main.ts', '--recorded', ...PEERS]],
-]
-
-/** It uses one core for minutes, but its programs have deadlines. */
-const packages: Step = ['packages', node, ['scripts/pack-check.ts', '--short']]
-const mutants: Step = ['mutants', node, ['scripts/mutate.ts', '--smoke', '--sample', '10']]
-const smokes: Step[] = [
   ['benchmarks', node, ['scripts/bench-smoke.ts']],
   ['system tests', node, ['scripts/test-system.ts']],
+]
+const withServers: Step[] = [
+  ['real servers', node, ['tests/main.ts', '--target', 'samsa', ...REAL_SERVERS]],
+  ['packages', node, ['scripts/pack-check.ts', '--short']],
+  ['mutants', node, ['scripts/mutate.ts', '--smoke', '--sample', '10']],
 ]
 
 const withLowPriority = ([name, program, args]: Step): Step => [
@@ -69,12 +67,8 @@ const withLowPriority = ([name, program, args]: Step): Step => [
 ]
 
 const first = await runSteps([['dependencies', 'npm', ['run', '--silent', 'deps:check']]])
-const sideBySide = await Promise.all([
-  runSteps([...checks.map(withLowPriority), packages]),
-  runSteps(suites),
-])
-const last = await Promise.all([runSteps([mutants]), runSteps(smokes)])
-const results = [first, ...sideBySide, ...last].flat()
+const lists = [checks.map(withLowPriority), withClients, withServers]
+const results = [first, ...(await Promise.all(lists.map((steps) => runSteps(steps))))].flat()
 console.log(
   `\n== ${results.map(({ name, seconds }) => `${name} ${seconds.toFixed(0)} s`).join(', ')}`,
 )

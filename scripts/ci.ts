@@ -47,7 +47,7 @@ const checks: Step[] = [
   ['simulator', node, ['scripts/sim.ts', '--seed=2', '--except=link', '--except=query-changes']],
 ]
 
-/** These wait for much of their time, so two lists run side by side. More could miss deadlines. */
+/** The suites wait for much of their time, so two lists run side by side. More could miss deadlines. */
 const withClients: Step[] = [
   ['interop', node, ['tests/main.ts', '--light']],
   ['peers', node, ['tests/main.ts', '--recorded', ...PEERS]],

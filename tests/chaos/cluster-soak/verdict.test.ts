@@ -59,7 +59,7 @@ function withSteal(fromMinute: number, toMinute: number, slowdown: number): Samp
 
 for (const [name, samples, holds] of [
   ['in the second quarter does not hide a slowdown', withSteal(30, 42, 1.15), false],
-  ['in the last quarter does not feign a slowdown', withSteal(90, 102, 1), true],
+  ['in the last quarter does not look like a slowdown', withSteal(90, 102, 1), true],
   ['in most of a quarter fails the run', withSteal(30, 46, 1), false],
 ] as const)
   test(`a lack of CPU ${name}`, () => {

@@ -81,7 +81,7 @@ export function judge(samples: readonly Sample[], lengthS: number): Finding[] {
   })
 }
 
-/** Says how many samples {@link judge} has left out. */
+/** Counts the samples with high steal time, and those that remain for the comparison. */
 export function describeSteal(samples: readonly Sample[], lengthS: number): string {
   const [, second, , last] = byQuarter(samples, lengthS).map(
     (own) => `${own.filter(lacksCpu).length} of ${own.length}`,
@@ -91,7 +91,7 @@ export function describeSteal(samples: readonly Sample[], lengthS: number): stri
 }
 
 /**
- * A lack of CPU in the second quarter would hide a slowdown, and one in the last would feign it. The
+ * A lack of CPU in the second quarter would hide a slowdown, and one in the last would fake one. The
  * sample at the same time of the other half goes too, so that both quarters keep the same faults.
  */
 function withoutSteal(samples: readonly Sample[], lengthS: number): Sample[] {
